@@ -32,55 +32,44 @@ static const char *node_name(const struct vouch_evidence *evidence, uint64_t nod
 		       "a member";
 }
 
-/* One placeholder; 0 when `letter` is none. */
-static int placeholder_text(const struct vouch_evidence *evidence,
-			    const struct vouch_finding *finding, char letter,
-			    char *text, size_t size)
-{
-	switch (letter) {
-	case 'n':
-		(void)snprintf(text, size, "%s",
-			       node_name(evidence, finding->node));
-		return 1;
-	case 'm':
-		(void)snprintf(text, size, "%s",
-			       node_name(evidence, finding->node_b));
-		return 1;
-	case 'a':
-	case 'b':
-	case 'c':
-		(void)snprintf(text, size, "%" PRIu64,
-			       finding->value[letter - 'a']);
-		return 1;
-	case 'A':
-	case 'B':
-		vouch__lsn_text((uint64_t)finding->value[letter - 'A'], text,
-				size);
-		return 1;
-	default:
-		return 0;
-	}
-}
-
-static void template_fill(const struct vouch_evidence *evidence,
-			  const struct vouch_finding *finding,
-			  const char *template, char *text)
+/* The values are not templates themselves. */
+void vouch__template_fill(const char *form, const char *const values[256],
+			  char *text, size_t size)
 {
 	size_t used = 0;
-	char part[VOUCH_NAME_SIZE];
 
-	while (*template != '\0' && used + 1 < VOUCH_PHRASE_SIZE) {
-		if (template[0] != '@' ||
-		    !placeholder_text(evidence, finding, template[1], part,
-				      sizeof(part))) {
-			text[used++] = *template++;
+	while (*form != '\0' && used + 1 < size) {
+		const char *value =
+			form[0] == '@' ? values[(unsigned char)form[1]] : NULL;
+
+		if (!value) {
+			text[used++] = *form++;
 			continue;
 		}
-		for (char *at = part; *at && used + 1 < VOUCH_PHRASE_SIZE; at++)
-			text[used++] = *at;
-		template += 2;
+		while (*value != '\0' && used + 1 < size)
+			text[used++] = *value++;
+		form += 2;
 	}
 	text[used] = '\0';
+}
+
+static void finding_fill(const struct vouch_evidence *evidence,
+			 const struct vouch_finding *finding,
+			 const char *template, char *text)
+{
+	char numbers[3][24], lsns[3][24];
+
+	for (int i = 0; i < 3; i++) {
+		VOUCH_PRINT(numbers[i], "%" PRIu64, finding->value[i]);
+		vouch__lsn_text((uint64_t)finding->value[i], lsns[i],
+				sizeof(lsns[i]));
+	}
+	VOUCH_FILL(
+		template, text,
+		VOUCH_PHRASE_SIZE, ['n'] = node_name(evidence, finding->node),
+		['m'] = node_name(evidence, finding->node_b),
+		['a'] = numbers[0], ['b'] = numbers[1], ['c'] = numbers[2],
+		['A'] = lsns[0], ['B'] = lsns[1]);
 }
 
 /* The kernel takes another site for a node that the cluster does not know. */
@@ -105,11 +94,11 @@ void vouch__phrase_reason(const struct vouch_evidence *evidence,
 			       "site %s is or may be the primary site", site);
 		return;
 	}
-	template_fill(evidence, finding,
-		      finding->reason < VOUCH_REASON_COUNT ?
-			      reasons[finding->reason].text :
-			      "?",
-		      text);
+	finding_fill(evidence, finding,
+		     finding->reason < VOUCH_REASON_COUNT
+			     ? reasons[finding->reason].text
+			     : "?",
+		     text);
 }
 
 void vouch__phrase_unblock(const struct vouch_evidence *evidence,
@@ -121,11 +110,11 @@ void vouch__phrase_unblock(const struct vouch_evidence *evidence,
 			       "site, run: vouch status");
 		return;
 	}
-	template_fill(evidence, finding,
-		      finding->reason < VOUCH_REASON_COUNT ?
-			      reasons[finding->reason].unblock :
-			      "",
-		      text);
+	finding_fill(evidence, finding,
+		     finding->reason < VOUCH_REASON_COUNT
+			     ? reasons[finding->reason].unblock
+			     : "",
+		     text);
 }
 
 void vouch__phrase_value(const struct vouch_evidence *evidence,

@@ -8,6 +8,14 @@
 
 enum { VOUCH_PHRASE_SIZE = 512 };
 
+/* Copies a template, and replaces each @x for which there is a value, such as
+ * ['n'] = name. What does not fit is cut off. */
+#define VOUCH_FILL(form, text, size, ...)                                      \
+	vouch__template_fill(form, (const char *[256]){ __VA_ARGS__ }, text,   \
+			     size)
+void vouch__template_fill(const char *form, const char *const values[256],
+			  char *text, size_t size);
+
 /* Each writes a terminated text of at most VOUCH_PHRASE_SIZE bytes. */
 void vouch__phrase_reason(const struct vouch_evidence *evidence,
 			  const struct vouch_finding *finding, char *text);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Finds the smallest sets of changes that would lead to a permit, by size and
  * then in the order of the list, and describes each change. */
+#include "explain/phrase.h"
 #include "explain/remedy.h"
 #include "kernel/decide.h"
 #include "kernel/parts.h"
@@ -257,86 +258,44 @@ static const struct {
 
 /* Commands are there to be copied into a shell, so only names that a shell
  * takes as they are get into one. */
-static int name_is_plain(const char *name)
+static const char *if_plain(const char *name)
 {
 	return name[0] != '\0' && name[0] != '-' &&
-	       vouch__consists_of(name, VOUCH_ALPHANUMERIC "._-");
-}
-
-struct names {
-	const char *node;
-	const char *candidate;
-	const char *origin;
-	const char *resource;
-};
-
-static const char *name_of(const struct names *names, char letter)
-{
-	switch (letter) {
-	case 'n':
-		return names->node;
-	case 'c':
-		return names->candidate;
-	case 'o':
-		return names->origin;
-	case 'r':
-		return names->resource;
-	default:
-		return NULL;
-	}
-}
-
-/* 0 when a name that is no plain one had to go into a command. */
-static int fill(const struct names *names, const char *template, int command,
-		char *text, size_t size)
-{
-	size_t used = 0;
-
-	for (; *template != '\0' && used + 1 < size; template ++) {
-		const char *name =
-			template[0] == '@' ? name_of(names, template[1]) : NULL;
-
-		if (!name) {
-			text[used++] = *template;
-			continue;
-		}
-		if (command && !name_is_plain(name))
-			return 0;
-		template ++;
-		while (*name != '\0' && used + 1 < size)
-			text[used++] = *name++;
-	}
-	text[used] = '\0';
-	return used > 0;
+			       vouch__consists_of(name,
+						  VOUCH_ALPHANUMERIC "._-")
+		       ? name
+		       : NULL;
 }
 
 void vouch__phrase_change(const struct vouch_evidence *evidence,
 			  const struct vouch_change *change, char *text,
 			  size_t size)
 {
-	uint8_t candidate = evidence->request.candidate;
-	struct names names = { "", "", "", evidence->cluster };
-	int lacks = change->kind == VOUCH_CHANGE_VIEW &&
-		    evidence->after.condition == VOUCH_CONTRADICTORY;
+	const char *node = "", *candidate = "", *origin = "";
+	const char *what = words[change->kind].text;
+	const char *how = vouch__managed(evidence) ? words[change->kind].managed
+						   : words[change->kind].alone;
 	char command[COMMAND_SIZE];
-	int unsure = fencing_is_unsure(evidence, change);
 
 	if (change->node < evidence->node_count)
-		names.node = evidence->nodes[change->node].name;
-	if (candidate < evidence->node_count)
-		names.origin = vouch__fencing_origin(evidence, change->node);
-	if (candidate < evidence->node_count)
-		names.candidate = evidence->nodes[candidate].name;
-	(void)fill(&names,
-		   lacks    ? replaced.text
-		   : unsure ? fence_by_another
-			    : words[change->kind].text,
-		   0, text, size);
-	if (fill(&names,
-		 lacks			    ? replaced.command
-		 : unsure		    ? check_devices
-		 : vouch__managed(evidence) ? words[change->kind].managed
-					    : words[change->kind].alone,
-		 1, command, sizeof(command)))
+		node = evidence->nodes[change->node].name;
+	if (evidence->request.candidate < evidence->node_count) {
+		origin = vouch__fencing_origin(evidence, change->node);
+		candidate = evidence->nodes[evidence->request.candidate].name;
+	}
+	if (change->kind == VOUCH_CHANGE_VIEW &&
+	    evidence->after.condition == VOUCH_CONTRADICTORY) {
+		what = replaced.text;
+		how = replaced.command;
+	} else if (fencing_is_unsure(evidence, change)) {
+		what = fence_by_another;
+		how = check_devices;
+	}
+	VOUCH_FILL(what, text, size, ['n'] = node, ['c'] = candidate);
+	VOUCH_FILL(how, command, sizeof(command), ['n'] = if_plain(node),
+		   ['c'] = if_plain(candidate), ['o'] = if_plain(origin),
+		   ['r'] = if_plain(evidence->cluster));
+	/* A name that is not plain has left its placeholder behind. */
+	if (command[0] != '\0' && !strchr(command, '@'))
 		vouch__append(text, size, "", "; %s", command);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The language of suppositions. What each does is in remedy_change.c. */
+#include "explain/phrase.h"
 #include "explain/remedy.h"
 
 struct word {
@@ -237,19 +238,6 @@ void vouch__what_if_apply(const struct vouch_what_if *what_if,
 		contracts_change(what_if, changed);
 }
 
-/* @n in a phrase is the node's name. */
-static void phrase_fill(const char *phrase, const char *name,
-			char text[VOUCH_WHAT_IF_TEXT])
-{
-	const char *at = strstr(phrase, "@n");
-
-	if (!at)
-		(void)snprintf(text, VOUCH_WHAT_IF_TEXT, "%s", phrase);
-	else
-		(void)snprintf(text, VOUCH_WHAT_IF_TEXT, "%.*s%s%s",
-			       (int)(at - phrase), phrase, name, at + 2);
-}
-
 void vouch__what_if_phrase(const struct vouch_evidence *evidence,
 			   const char *typed, char text[VOUCH_WHAT_IF_TEXT])
 {
@@ -272,9 +260,10 @@ void vouch__what_if_phrase(const struct vouch_evidence *evidence,
 	}
 	if (!word)
 		word = node_word(evidence, typed, &node);
-	phrase_fill(word ? word->supposes : "",
-		    node < evidence->node_count ? evidence->nodes[node].name : "",
-		    text);
+	VOUCH_FILL(word ? word->supposes : "", text, VOUCH_WHAT_IF_TEXT,
+		   ['n'] = node < evidence->node_count
+				   ? evidence->nodes[node].name
+				   : "");
 }
 
 void vouch__what_if_list(const struct vouch_evidence *evidence, FILE *out)
@@ -288,7 +277,7 @@ void vouch__what_if_list(const struct vouch_evidence *evidence, FILE *out)
 	}
 	(void)fputc('\n', out);
 	VOUCH_EACH (word, node_words, VOUCH_COUNT(node_words)) {
-		phrase_fill(word->supposes, "NODE", text);
+		VOUCH_FILL(word->supposes, text, sizeof(text), ['n'] = "NODE");
 		(void)fprintf(out, "  NODE=%-16s %s\n", word->text, text);
 	}
 	VOUCH_EACH (word, cluster_words, VOUCH_COUNT(cluster_words))

@@ -208,7 +208,7 @@ void vouch__decision_reason(const struct vouch_proof *proof,
 				      &proof->remedies, text);
 }
 
-/* The first row that has a finding about the last primary; @ is its name. */
+/* The first row that has a finding about the last primary; @n is its name. */
 static const struct {
 	uint16_t reason; /* of a finding that holds */
 	const char *words;
@@ -216,34 +216,21 @@ static const struct {
 } causes[] = {
 	/* The candidate's finding: its WAL ends where the last primary's
 	 * does. */
-	{ VOUCH_R_SEAL_REACHED, "@ was shut down cleanly",
+	{ VOUCH_R_SEAL_REACHED, "@n was shut down cleanly",
 	  "PostgreSQL had been shut down cleanly" },
-	{ VOUCH_R_SEALED, "@ was shut down cleanly", "" },
-	{ VOUCH_R_ASSERTED, "an operator asserted that @ was down", "" },
-	{ VOUCH_R_FENCED, "@ was fenced", "" },
-	{ VOUCH_R_FENCED_BACK, "@ was fenced", "" },
-	{ VOUCH_R_FENCED_WATCHDOG, "@ was fenced by its watchdog", "" },
+	{ VOUCH_R_SEALED, "@n was shut down cleanly", "" },
+	{ VOUCH_R_ASSERTED, "an operator asserted that @n was down", "" },
+	{ VOUCH_R_FENCED, "@n was fenced", "" },
+	{ VOUCH_R_FENCED_BACK, "@n was fenced", "" },
+	{ VOUCH_R_FENCED_WATCHDOG, "@n was fenced by its watchdog", "" },
 	{ VOUCH_R_ASSERTED_CONFIRMED,
-	  "an operator confirmed that @ was powered off", "" },
+	  "an operator confirmed that @n was powered off", "" },
 	{ VOUCH_R_ATTESTED_STOPPED,
-	  "PostgreSQL on @ had crashed or was stopped", "" },
-	{ VOUCH_R_ATTESTED, "PostgreSQL on @ had crashed or was stopped", "" },
+	  "PostgreSQL on @n had crashed or was stopped", "" },
+	{ VOUCH_R_ATTESTED, "PostgreSQL on @n had crashed or was stopped", "" },
 	{ VOUCH_R_IS_CANDIDATE, "", "PostgreSQL had crashed or was stopped" },
 };
 enum { CAUSES = sizeof(causes) / sizeof(causes[0]) };
-
-/* Replaces the only @, if there is one, with `word`. */
-static void word_put(const char *form, const char *word, char *text,
-		     size_t size)
-{
-	const char *at = strchr(form, '@');
-
-	if (at)
-		(void)snprintf(text, size, "%.*s%s%s", (int)(at - form), form,
-			       word, at + 1);
-	else
-		(void)snprintf(text, size, "%s", form);
-}
 
 /* The finding that holds with that reason, about the same node as `about`, or
  * about any node. */
@@ -282,8 +269,8 @@ void vouch__happening_permitted(const struct vouch_proof *proof,
 
 		if (!finding || words[0] == '\0')
 			continue;
-		word_put(words, last, happening->cause,
-			 sizeof(happening->cause));
+		VOUCH_FILL(words, happening->cause,
+			   sizeof(happening->cause), ['n'] = last);
 		VOUCH_PRINT(happening->cause_from, "rule %u %.48s",
 			    finding->rule, vouch__phrase_code(finding->reason));
 		return;
@@ -328,35 +315,36 @@ void vouch__happening_title(const struct vouch_happening *happening,
 			    char title[VOUCH_TITLE_SIZE])
 {
 	static const char *const forms[VOUCH_END_COUNT] = {
-		[VOUCH_END_SUCCEEDED] = "@ promoted",
-		[VOUCH_END_DENIED] = "@ not promoted",
-		[VOUCH_END_FAILED] = "promotion of @ failed",
-		[VOUCH_END_REJECTED] = "@ not promoted",
-		[VOUCH_END_CUT_OFF] = "promotion of @ interrupted",
-		[VOUCH_END_LOSS] = "@ promoted with accepted data loss",
-		[VOUCH_END_REJOINED] = "@ rejoined by policy",
-		[VOUCH_END_AMENDED] = "@ changed the contract",
+		[VOUCH_END_SUCCEEDED] = "@n promoted",
+		[VOUCH_END_DENIED] = "@n not promoted",
+		[VOUCH_END_FAILED] = "promotion of @n failed",
+		[VOUCH_END_REJECTED] = "@n not promoted",
+		[VOUCH_END_CUT_OFF] = "promotion of @n interrupted",
+		[VOUCH_END_LOSS] = "@n promoted with accepted data loss",
+		[VOUCH_END_REJOINED] = "@n rejoined by policy",
+		[VOUCH_END_AMENDED] = "@n changed the contract",
 	};
 	const char *form = forms[happening->end];
 
 	if (is_adoption(happening))
-		form = "@ adopted as the primary";
+		form = "@n adopted as the primary";
 	else if (vouch__happening_is_beginning(happening))
-		form = "@ began a new history";
+		form = "@n began a new history";
 	else if (happening->epoch != 0 &&
 		 vouch__starts_with(happening->request, VOUCH_LOWERED))
-		form = "@ promoted, contract lowered by policy";
+		form = "@n promoted, contract lowered by policy";
 	else if (happening->epoch != 0 &&
 		 vouch__starts_with(happening->request, VOUCH_RAISED))
-		form = "@ promoted, contract raised by policy";
+		form = "@n promoted, contract raised by policy";
 	else if (happening->end == VOUCH_END_SUCCEEDED &&
 		 strcmp(happening->node, happening->last_primary) == 0)
-		form = "@ promoted again";
+		form = "@n promoted again";
 	if (happening->end == VOUCH_END_RECOVERY)
 		(void)snprintf(title, VOUCH_TITLE_SIZE, "%.50s by %s",
 			       happening->step, happening->node);
 	else
-		word_put(form, happening->node, title, VOUCH_TITLE_SIZE);
+		VOUCH_FILL(form, title,
+			   VOUCH_TITLE_SIZE, ['n'] = happening->node);
 }
 
 /* Between two parts there is a semicolon. What has no room is left out. */
@@ -528,11 +516,11 @@ static const char *alert_form(struct json_object *alert)
 
 	if (strcmp(vouch__json_text(alert, "outcome"), "fencing") != 0)
 		return strcmp(vouch__json_text(alert, "why"), "lost") == 0
-			       ? "@ left the cluster"
-			       : "@ joined the cluster";
+			       ? "@n left the cluster"
+			       : "@n joined the cluster";
 	if (strcmp(vouch__json_text(alert, "result"), "0") != 0)
-		return "the fencing of @ failed";
-	return strcmp(task, "on") == 0 ? "@ was powered on" : "@ was fenced";
+		return "the fencing of @n failed";
+	return strcmp(task, "on") == 0 ? "@n was powered on" : "@n was fenced";
 }
 
 void vouch__alert_describe(struct json_object *alert,
@@ -541,8 +529,8 @@ void vouch__alert_describe(struct json_object *alert,
 {
 	const char *form = alert_form(alert);
 
-	word_put(form, vouch__json_text(alert, "about"), title,
-		 VOUCH_TITLE_SIZE);
+	VOUCH_FILL(form, title,
+		   VOUCH_TITLE_SIZE, ['n'] = vouch__json_text(alert, "about"));
 	(void)snprintf(details, VOUCH_DETAILS_SIZE, "%.400s",
 		       vouch__starts_with(form, "the ")
 			       ? vouch__json_text(alert, "why")

@@ -37,7 +37,7 @@ const char *vouch__refused_finding(const struct vouch_finding *finding,
 /* "3 GB", rounded up, so that nothing left is ever "0". */
 static void size_text(int64_t from, int64_t to, char *text, size_t size)
 {
-	uint64_t bytes = to > from ? (uint64_t)(to - from) : 0;
+	uint64_t bytes = to > from ? (uint64_t)to - (uint64_t)from : 0;
 
 	if (bytes >= UINT64_C(1) << 30)
 		(void)snprintf(text, size, "%" PRIu64 " GB",
@@ -65,56 +65,22 @@ static void failed_text(const struct vouch_evidence *evidence, uint32_t node,
 			       failed ? "failed" : "may have failed");
 }
 
-static void value_text(const struct vouch_refused *refused,
-		       const struct vouch_finding *finding, char letter,
-		       char *text, size_t size)
-{
-	switch (letter) {
-	case 'n':
-		(void)snprintf(text, size, "%s",
-			       vouch__refused_name(refused, finding->node));
-		return;
-	case 'm':
-		(void)snprintf(text, size, "%s",
-			       vouch__refused_name(refused, finding->node_b));
-		return;
-	case 'c':
-		(void)snprintf(text, size, "%s", vouch__refused_asked(refused));
-		return;
-	case 'r':
-		(void)snprintf(text, size, "%s", refused->evidence->cluster);
-		return;
-	case 's':
-		size_text(finding->value[0], finding->value[1], text, size);
-		return;
-	case 'f':
-		failed_text(refused->evidence, finding->node, text, size);
-		return;
-	default:
-		(void)snprintf(text, size, "%" PRId64,
-			       finding->value[letter == 'b']);
-	}
-}
-
 void vouch__refused_fill(const struct vouch_refused *refused,
 			 const struct vouch_finding *finding,
 			 const char *template, char *text, size_t size)
 {
-	char value[VOUCH_NAME_SIZE];
-	size_t used = 0;
+	char a[24], b[24], left[32], failed[32];
 
-	for (; *template != '\0' && used + 1 < size; template ++) {
-		const char *part = value;
-
-		if (template[0] != '@') {
-			text[used++] = *template;
-			continue;
-		}
-		value_text(refused, finding, *++template, value, sizeof(value));
-		while (*part != '\0' && used + 1 < size)
-			text[used++] = *part++;
-	}
-	text[used] = '\0';
+	VOUCH_PRINT(a, "%" PRId64, finding->value[0]);
+	VOUCH_PRINT(b, "%" PRId64, finding->value[1]);
+	size_text(finding->value[0], finding->value[1], left, sizeof(left));
+	failed_text(refused->evidence, finding->node, failed, sizeof(failed));
+	VOUCH_FILL(template, text,
+		   size, ['n'] = vouch__refused_name(refused, finding->node),
+		   ['m'] = vouch__refused_name(refused, finding->node_b),
+		   ['c'] = vouch__refused_asked(refused),
+		   ['r'] = refused->evidence->cluster, ['a'] = a, ['b'] = b,
+		   ['s'] = left, ['f'] = failed);
 }
 
 /* --- which finding --- */
@@ -335,33 +301,16 @@ uint64_t vouch__refused_summarize(const struct vouch_evidence *evidence,
 static void brief_text(const struct vouch_refused *refused, int nameless,
 		       char *text, size_t size)
 {
-	const char *template = vouch__refused_row(refused->lead->reason)->brief;
-	char plain[VOUCH_REASON_SIZE];
-	size_t used = 0;
+	const struct vouch_finding *lead = refused->lead;
+	const char *template = vouch__refused_row(lead->reason)->brief;
+	const int is_own = lead->node == refused->evidence->request.candidate;
 
-	if (!nameless) {
-		vouch__refused_fill(refused, refused->lead, template, text,
-				    size);
-		return;
-	}
-	for (; *template != '\0' && used + 1 < sizeof(plain); template ++) {
-		const char *name = another;
-
-		if (template[0] != '@') {
-			plain[used++] = *template;
-			continue;
-		}
-		template ++;
-		if (*template == 'c' ||
-		    (*template == 'n' &&
-		     refused->lead->node ==
-			     refused->evidence->request.candidate))
-			name = "this node";
-		while (*name != '\0' && used + 1 < sizeof(plain))
-			plain[used++] = *name++;
-	}
-	plain[used] = '\0';
-	(void)snprintf(text, size, "%s", plain);
+	if (nameless)
+		VOUCH_FILL(template, text, size, ['c'] = "this node",
+			   ['n'] = is_own ? "this node" : another,
+			   ['m'] = another);
+	else
+		vouch__refused_fill(refused, lead, template, text, size);
 }
 
 void vouch__refused_reason(const struct vouch_evidence *evidence,
