@@ -31,6 +31,7 @@ enum { CLI_ROWS_MAX = 128 };
 
 struct cli {
 	const char *program;
+	const char *command; /* its name in cli_commands */
 	struct vouch_call call;
 	const char *manager;	 /* --cluster; NULL: as configured */
 	const char *node;	 /* --node; NULL: this host */
@@ -110,14 +111,12 @@ char *cli_read(const struct cli *cli, const char *path, size_t *length);
 /* A command gets the arguments that follow its name. */
 typedef enum cli_status cli_run(struct cli *cli, int argc, char **argv);
 
-cli_run cmd_accept_loss, cmd_adopt, cmd_assert_down, cmd_authorize,
-	cmd_begin_anew, cmd_bootstrap, cmd_check, cmd_contract, cmd_decide,
-	cmd_connection_string, cmd_demote, cmd_doctor, cmd_explain, cmd_files, cmd_health,
-	cmd_history, cmd_join, cmd_leave, cmd_member, cmd_metrics, cmd_monitor,
-	cmd_promote, cmd_rejoin, cmd_reload,
-	cmd_replay, cmd_report, cmd_restart, cmd_rules, cmd_setup,
-	cmd_site, cmd_start, cmd_status, cmd_stop, cmd_switchover,
-	cmd_upgrade_postgresql, cmd_what_if;
+cli_run cmd_adopt, cmd_assert_down, cmd_authorize, cmd_check, cmd_contract,
+	cmd_decide, cmd_connection_string, cmd_doctor, cmd_explain, cmd_files,
+	cmd_health, cmd_history, cmd_join, cmd_leave, cmd_member, cmd_metrics,
+	cmd_new_history, cmd_promote, cmd_rejoin, cmd_reload, cmd_replay,
+	cmd_report, cmd_restart, cmd_rules, cmd_server, cmd_setup, cmd_site,
+	cmd_status, cmd_switchover, cmd_upgrade_postgresql, cmd_what_if;
 
 /* Like cli_configure(), but refuses at the standby site. `instead` is as for
  * vouch__primary_site_check(). */

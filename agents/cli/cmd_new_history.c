@@ -25,32 +25,20 @@ static enum cli_status run(struct cli *cli, command_function *command,
 								: status;
 }
 
-static enum cli_status new_history_begin(struct cli *cli, int argc,
-					 const char *command)
+enum cli_status cmd_new_history(struct cli *cli, int argc, char **argv)
 {
-	if (argc == 0)
-		return run(cli, vouch__new_history_begin, command);
-	return cli_misuse(
-		"vouch: this command takes no argument. Run it on the node "
-		"whose data you want to keep\n");
-}
+	const char *command = NULL; /* begin-anew does whichever fits */
 
-enum cli_status cmd_accept_loss(struct cli *cli, int argc, char **argv)
-{
 	(void)argv;
-	return new_history_begin(cli, argc, "vouch accept-loss");
-}
-
-enum cli_status cmd_bootstrap(struct cli *cli, int argc, char **argv)
-{
-	(void)argv;
-	return new_history_begin(cli, argc, "vouch bootstrap");
-}
-
-enum cli_status cmd_begin_anew(struct cli *cli, int argc, char **argv)
-{
-	(void)argv;
-	return new_history_begin(cli, argc, NULL);
+	if (argc != 0)
+		return cli_misuse("vouch: this command takes no argument. Run "
+				  "it on the node "
+				  "whose data you want to keep\n");
+	if (strcmp(cli->command, "accept-loss") == 0)
+		command = "vouch accept-loss";
+	else if (strcmp(cli->command, "bootstrap") == 0)
+		command = "vouch bootstrap";
+	return run(cli, vouch__new_history_begin, command);
 }
 
 enum cli_status cmd_upgrade_postgresql(struct cli *cli, int argc, char **argv)

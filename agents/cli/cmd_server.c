@@ -39,14 +39,31 @@ static enum cli_status failure_write(const struct cli *cli, const char *action,
 		name, action, name);
 }
 
-static enum cli_status run(struct cli *cli, const char *action, int argc)
+/* This is the main process of vouch-server@.service. */
+static enum cli_status crash_await(struct cli *cli)
 {
+	struct vouch_error error = { 0 };
+
+	CLI_TRY(cli_configure(cli));
+	if (vouch__privilege_drop(&cli->call.config, &error) != VOUCH_OK)
+		return cli_fail(cli, &error);
+	vouch__pg_crash_await(&cli->call.config);
+	(void)printf("%s: PostgreSQL has crashed\n", cli->call.config.node);
+	return CLI_REFUSED;
+}
+
+enum cli_status cmd_server(struct cli *cli, int argc, char **argv)
+{
+	const char *action = cli->command;
 	const int has_text = !cli->quiet && !cli->json;
 	struct vouch_error error = { 0 };
 	const char *role;
 
+	(void)argv;
 	if (argc != 0)
 		return cli_misuse("usage: vouch %s\n", action);
+	if (cli->until_crash) /* only vouch monitor has that option */
+		return crash_await(cli);
 	vouch__log_open("vouch-postgresql");
 	(void)signal(SIGCHLD, SIG_DFL);
 	CLI_TRY(cli_configure(cli));
@@ -67,45 +84,6 @@ static enum cli_status run(struct cli *cli, const char *action, int argc)
 	return strcmp(action, "monitor") == 0 && strcmp(role, "stopped") == 0
 		       ? CLI_REFUSED
 		       : CLI_DONE;
-}
-
-enum cli_status cmd_start(struct cli *cli, int argc, char **argv)
-{
-	(void)argv;
-	return run(cli, "start", argc);
-}
-
-enum cli_status cmd_stop(struct cli *cli, int argc, char **argv)
-{
-	(void)argv;
-	return run(cli, "stop", argc);
-}
-
-enum cli_status cmd_demote(struct cli *cli, int argc, char **argv)
-{
-	(void)argv;
-	return run(cli, "demote", argc);
-}
-
-/* This is the main process of vouch-server@.service. */
-static enum cli_status crash_await(struct cli *cli)
-{
-	struct vouch_error error = { 0 };
-
-	CLI_TRY(cli_configure(cli));
-	if (vouch__privilege_drop(&cli->call.config, &error) != VOUCH_OK)
-		return cli_fail(cli, &error);
-	vouch__pg_crash_await(&cli->call.config);
-	(void)printf("%s: PostgreSQL has crashed\n", cli->call.config.node);
-	return CLI_REFUSED;
-}
-
-enum cli_status cmd_monitor(struct cli *cli, int argc, char **argv)
-{
-	(void)argv;
-	if (cli->until_crash && argc == 0)
-		return crash_await(cli);
-	return run(cli, "monitor", argc);
 }
 
 enum cli_status cmd_report(struct cli *cli, int argc, char **argv)

@@ -557,7 +557,7 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "accept-loss",
 		.group = RECOVERY,
-		.run = cmd_accept_loss,
+		.run = cmd_new_history,
 		.help = "promote this node, although commits may be lost",
 		.more = "Use this command when the primary is lost for good, "
 			"and vouch vetoes the promotion because acknowledged "
@@ -593,7 +593,7 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "bootstrap",
 		.group = RECOVERY,
-		.run = cmd_bootstrap,
+		.run = cmd_new_history,
 		.help = "make a restored backup the primary of a new history",
 		.more = "Use this command after you have restored a backup on "
 			"this node, for example for point-in-time recovery. "
@@ -732,7 +732,7 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "start",
 		.group = MANUAL,
-		.run = cmd_start,
+		.run = cmd_server,
 		.help = "start this node's server as a standby",
 		.more = "This command requires the line manager=none "
 			"in " VOUCH_SYSCONFDIR
@@ -748,7 +748,7 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "stop",
 		.group = MANUAL,
-		.run = cmd_stop,
+		.run = cmd_server,
 		.help = "stop this node's server",
 		.more = "This command requires the line manager=none "
 			"in " VOUCH_SYSCONFDIR
@@ -772,7 +772,7 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "demote",
 		.group = MANUAL,
-		.run = cmd_demote,
+		.run = cmd_server,
 		.help = "make this node's primary a standby",
 		.more = "This command requires the line manager=none "
 			"in " VOUCH_SYSCONFDIR
@@ -783,7 +783,7 @@ const struct cli_command cli_commands[] = {
 	{
 		.name = "monitor",
 		.group = MANUAL,
-		.run = cmd_monitor,
+		.run = cmd_server,
 		.help = "monitor this node's server, from a timer",
 		.more = "This command requires the line manager=none "
 			"in " VOUCH_SYSCONFDIR
@@ -810,7 +810,7 @@ const struct cli_command cli_commands[] = {
 	/* The spelling of earlier releases, which takes either case. */
 	{
 		.name = "begin-anew",
-		.run = cmd_begin_anew,
+		.run = cmd_new_history,
 		.replaced_by = "accept-loss",
 	},
 	{ .name = NULL },
@@ -823,7 +823,7 @@ const struct cli_option cli_table[] = {
 		.commands = "what-if",
 		.help = "reason for the simulated request, with current "
 			"evidence",
-		.take = take_reason,
+		.take = take_call,
 	},
 	{
 		.name = "reason",
@@ -832,7 +832,7 @@ const struct cli_option cli_table[] = {
 			    "assert-down contract member accept-loss bootstrap "
 			    "upgrade-postgresql site vouch-promote",
 		.help = "reason for the request, which is recorded",
-		.take = take_reason,
+		.take = take_call,
 	},
 	{
 		.name = "assert-down",
@@ -842,7 +842,7 @@ const struct cli_option cli_table[] = {
 		.more = "This operator override replaces only the fencing of "
 			"NODE, and only for this attempt. It is recorded, and "
 			"requires --reason.",
-		.take = take_assert_down,
+		.take = take_call,
 	},
 	{
 		.name = "dry-run",
@@ -1135,7 +1135,7 @@ const struct cli_option cli_table[] = {
 		.commands = "status",
 		.help = "refresh the output on a terminal (default: every 2 "
 			"seconds)",
-		.take = take_watch,
+		TEXT(watch),
 	},
 	{
 		.name = "since",
@@ -1310,7 +1310,7 @@ const struct cli_option cli_table[] = {
 		.value = "SECONDS",
 		.commands = "contract switchover",
 		.help = "timeout for the whole command (default: 120)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "timeout",
@@ -1318,21 +1318,21 @@ const struct cli_option cli_table[] = {
 		.commands = "setup join site",
 		.help = "timeout for each wait (default: several minutes "
 			"without progress, and days for a base backup)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "timeout",
 		.value = "SECONDS",
 		.commands = "leave",
 		.help = "timeout for each step (default: 600)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "timeout",
 		.value = "SECONDS",
 		.commands = "reload",
 		.help = "timeout for each server (default: 10)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "timeout",
@@ -1340,7 +1340,7 @@ const struct cli_option cli_table[] = {
 		.commands = "restart",
 		.help = "timeout for each server (default: 120 without "
 			"progress)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "timeout",
@@ -1349,14 +1349,14 @@ const struct cli_option cli_table[] = {
 			"rejoin start accept-loss bootstrap upgrade-postgresql",
 		.help = "timeout for the whole command (default: long enough "
 			"for a base backup or recovery)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "timeout",
 		.value = "SECONDS",
 		.commands = "every",
 		.help = "timeout for the whole command (default: 30)",
-		.take = take_timeout,
+		.take = take_call,
 	},
 	{
 		.name = "quiet",

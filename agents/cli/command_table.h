@@ -29,13 +29,15 @@ struct cli_command {
 	const char *replaced_by;
 };
 
-/* Checks an option's value, and stores it in the field at this offset, if there
- * is one. CLI_USAGE means that a message was written. */
-typedef enum cli_status cli_take(struct cli *cli, size_t field,
-				 const char *value);
+struct cli_option;
 
-cli_take take_flag, take_text, take_cluster, take_reason, take_assert_down,
-	take_output_as, take_timeout, take_watch, take_discard;
+/* Checks an option's value, and stores it in the option's field, if there is
+ * one. CLI_USAGE means that a message was written. */
+typedef enum cli_status
+cli_take(struct cli *cli, const struct cli_option *option, const char *value);
+
+cli_take take_flag, take_text, take_cluster, take_call, take_output_as,
+	take_discard;
 
 struct cli_option {
 	const char *name;

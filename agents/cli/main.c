@@ -29,6 +29,7 @@ int main(int argc, char **argv)
 			VOUCH_HARMLESS(argv[first]));
 	if (!cli_options_fit(&cli, command->name))
 		return CLI_USAGE;
+	cli.command = command->name;
 	cli.only_looks = command->only_looks;
 	cli_channels_open(&cli);
 	decision = command->run(&cli, argc - first - 1, argv + first + 1);

@@ -13,24 +13,28 @@ static const char *const formats[] = { [CLI_TEXT] = "text",
 				       [CLI_XML] = "xml",
 				       [CLI_HTML] = "html" };
 
-enum cli_status take_flag(struct cli *cli, size_t field, const char *value)
+enum cli_status take_flag(struct cli *cli, const struct cli_option *option,
+			  const char *value)
 {
 	(void)value;
-	*(int *)((char *)cli + field) = 1;
+	*(int *)((char *)cli + option->field) = 1;
 	return CLI_DONE;
 }
 
-enum cli_status take_text(struct cli *cli, size_t field, const char *value)
+/* A value that may be left out is then "". */
+enum cli_status take_text(struct cli *cli, const struct cli_option *option,
+			  const char *value)
 {
-	*(const char **)((char *)cli + field) = value;
+	*(const char **)((char *)cli + option->field) = value ? value : "";
 	return CLI_DONE;
 }
 
-enum cli_status take_cluster(struct cli *cli, size_t field, const char *value)
+enum cli_status take_cluster(struct cli *cli, const struct cli_option *option,
+			     const char *value)
 {
 	struct vouch_error error = { 0 };
 
-	(void)field;
+	(void)option;
 	if (vouch__manager_check(value, &error) != VOUCH_OK)
 		return cli_usage(cli, error.text, "");
 	cli->manager = value;
@@ -38,38 +42,21 @@ enum cli_status take_cluster(struct cli *cli, size_t field, const char *value)
 }
 
 /* The library checks the options that its public functions take as well. */
-static enum cli_status call_take(struct cli *cli, const char *name,
-				 const char *value)
+enum cli_status take_call(struct cli *cli, const struct cli_option *option,
+			  const char *value)
 {
 	struct vouch_error error = { 0 };
 
-	return vouch__call_option(&cli->call, name, value, &error) == VOUCH_OK
+	return vouch__call_option(&cli->call, option->name, value, &error) ==
+			       VOUCH_OK
 		       ? CLI_DONE
 		       : cli_usage(cli, error.text, "");
 }
 
-enum cli_status take_reason(struct cli *cli, size_t field, const char *value)
+enum cli_status take_output_as(struct cli *cli, const struct cli_option *option,
+			       const char *value)
 {
-	(void)field;
-	return call_take(cli, "reason", value);
-}
-
-enum cli_status take_assert_down(struct cli *cli, size_t field,
-				 const char *value)
-{
-	(void)field;
-	return call_take(cli, "assert-down", value);
-}
-
-enum cli_status take_timeout(struct cli *cli, size_t field, const char *value)
-{
-	(void)field;
-	return call_take(cli, "timeout", value);
-}
-
-enum cli_status take_output_as(struct cli *cli, size_t field, const char *value)
-{
-	(void)field;
+	(void)option;
 	for (size_t i = 0; i < VOUCH_COUNT(formats); i++) {
 		if (strcmp(value, formats[i]) != 0)
 			continue;
@@ -80,14 +67,6 @@ enum cli_status take_output_as(struct cli *cli, size_t field, const char *value)
 	return cli_usage(cli,
 			 "--output-as must be text, json, xml or html, but is",
 			 value);
-}
-
-/* The number may be left out. */
-enum cli_status take_watch(struct cli *cli, size_t field, const char *value)
-{
-	(void)field;
-	cli->watch = value ? value : "";
-	return CLI_DONE;
 }
 
 static int is_item_kind(const char *word, size_t length)
@@ -103,11 +82,12 @@ static int is_item_kind(const char *word, size_t length)
 	return 0;
 }
 
-enum cli_status take_discard(struct cli *cli, size_t field, const char *value)
+enum cli_status take_discard(struct cli *cli, const struct cli_option *option,
+			     const char *value)
 {
 	const char *word = value;
 
-	(void)field;
+	(void)option;
 	if (cli->call.discard)
 		return cli_usage(cli,
 				 "--discard may be given only once; separate "
@@ -258,7 +238,7 @@ enum cli_status cli_options(struct cli *cli, int argc, char **argv, int *first,
 		if (*done)
 			return CLI_DONE;
 		cli->given[row_of(read)] = 1;
-		decision = option->take(cli, option->field, optarg);
+		decision = option->take(cli, option, optarg);
 	}
 	*first = optind;
 	return decision;
@@ -315,8 +295,7 @@ int cli_options_fit(const struct cli *cli, const char *command)
 		if (!cli->given[row] || cli_option_find(name, command))
 			continue;
 		/* An empty reason is none. */
-		if (cli_table[row].take == take_reason &&
-		    cli->call.reason[0] == '\0')
+		if (strcmp(name, "reason") == 0 && cli->call.reason[0] == '\0')
 			continue;
 		refusal_print(cli, name);
 		return 0;
