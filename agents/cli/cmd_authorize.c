@@ -3,15 +3,6 @@
 #include "agents/cli/cli.h"
 #include "commands/commands.h"
 
-static int reason_is_shown_as_it_is(const char *text)
-{
-	for (; *text; text++) {
-		if (vouch__unsafe_length(text) != 0)
-			return 0;
-	}
-	return 1;
-}
-
 static enum cli_status reason_ask(const struct cli *cli, const char *what,
 				  int argc, char **argv)
 {
@@ -36,8 +27,7 @@ static enum cli_status arguments_check(const struct cli *cli, const char *what,
 	if (cli->call.reason[0] == '\0')
 		return cli->revoke ? CLI_DONE
 				   : reason_ask(cli, what, argc, argv);
-	if (!vouch__word_reason_is_valid(cli->call.reason) ||
-	    !reason_is_shown_as_it_is(cli->call.reason))
+	if (!vouch__word_reason_is_valid(cli->call.reason))
 		return cli_misuse(
 			"Nothing was changed.\nThe reason must be "
 			"readable text, without control characters.\n");
