@@ -17,7 +17,7 @@ struct supposing {
 	struct vouch_what_if what_if;
 	char *document; /* as it was */
 	char *supposed; /* as it would be */
-	char *before;	/* verdicts */
+	struct json_object *before; /* verdicts */
 	char *after;
 };
 
@@ -86,17 +86,17 @@ static enum cli_status before_decide(struct cli *cli, struct supposing *it)
 {
 	struct vouch_error error = { 0 };
 	size_t length = strlen(it->document);
-	VOUCH_OWNED_JSON(verdict) = NULL;
+	VOUCH_OWNED_TEXT(verdict) = NULL;
 	struct json_object *findings, *first;
 
-	if (vouch__evidence_decode(it->document, length, &it->evidence, &error) !=
-		    VOUCH_OK ||
-	    vouch_decide(it->document, length, &it->before, &error) ==
+	if (vouch__evidence_decode(it->document, length, &it->evidence,
+				   &error) != VOUCH_OK ||
+	    vouch_decide(it->document, length, &verdict, &error) ==
 		    VOUCH_UNDECIDED ||
-	    vouch__json_parse(it->before, strlen(it->before), &verdict,
-			      &error) != VOUCH_OK)
+	    vouch__json_parse(verdict, strlen(verdict), &it->before, &error) !=
+		    VOUCH_OK)
 		return cli_fail(cli, &error);
-	findings = vouch__json_array(verdict, "findings");
+	findings = vouch__json_array(it->before, "findings");
 	first = findings ? json_object_array_get_idx(findings, 0) : NULL;
 	if (first && strcmp(vouch__json_text(first, "outcome"), "holds") == 0)
 		return CLI_DONE;
@@ -144,39 +144,16 @@ static enum cli_status changes_read(struct supposing *it, int count,
 
 /* --- what differs -------------------------------------------------------------- */
 
-static int finding_is(struct json_object *a, struct json_object *b)
-{
-	static const char *const keys[] = { "name", "outcome", "text" };
-
-	for (size_t i = 0; i < VOUCH_COUNT(keys); i++) {
-		if (strcmp(vouch__json_text(a, keys[i]),
-			   vouch__json_text(b, keys[i])) != 0)
-			return 0;
-	}
-	return 1;
-}
-
-static int has_finding(struct json_object *findings, struct json_object *finding)
-{
-	VOUCH_EACH_ELEMENT (other, findings) {
-		if (finding_is(other, finding))
-			return 1;
-	}
-	return 0;
-}
-
 /* Those of `mine` that `other` does not have, each said to be `of` it. */
 static void differences_add(struct json_object *differences,
 			    struct json_object *mine, struct json_object *other,
 			    const char *of)
 {
-	struct json_object *findings = vouch__json_array(mine, "findings");
-	struct json_object *others = vouch__json_array(other, "findings");
-
-	VOUCH_EACH_ELEMENT (finding, findings) {
+	VOUCH_EACH_ELEMENT (finding, vouch__json_array(mine, "findings")) {
 		struct json_object *item;
 
-		if (has_finding(others, finding))
+		if (decision_has_finding(other, finding,
+					 VOUCH_LIST("name", "outcome", "text")))
 			continue;
 		item = json_object_new_object();
 		field_text(item, "in", of);
@@ -189,7 +166,6 @@ static void differences_add(struct json_object *differences,
 
 static struct json_object *supposition(const struct supposing *it, int count,
 				       char **changes,
-				       struct json_object *before,
 				       struct json_object *after)
 {
 	struct json_object *json = json_object_new_object();
@@ -197,8 +173,8 @@ static struct json_object *supposition(const struct supposing *it, int count,
 	struct json_object *differences = json_object_new_array();
 	char text[VOUCH_WHAT_IF_TEXT];
 
-	differences_add(differences, before, after, "before");
-	differences_add(differences, after, before, "after");
+	differences_add(differences, it->before, after, "before");
+	differences_add(differences, after, it->before, "after");
 	for (int i = 0; i < count; i++) {
 		struct json_object *item = json_object_new_object();
 
@@ -211,7 +187,7 @@ static struct json_object *supposition(const struct supposing *it, int count,
 	field_text(json, "warning", WARNING);
 	field_json(json, "supposed", supposed);
 	field_json(json, "differences", differences);
-	field_json(json, "before", json_object_get(before));
+	field_json(json, "before", json_object_get(it->before));
 	field_json(json, "after", json_object_get(after));
 	return json;
 }
@@ -266,17 +242,14 @@ static void text_show(struct json_object *json)
 static enum cli_status show(struct cli *cli, const struct supposing *it,
 				int count, char **changes)
 {
-	VOUCH_OWNED_JSON(before) = NULL;
 	VOUCH_OWNED_JSON(after) = NULL;
 	VOUCH_OWNED_JSON(json) = NULL;
 	struct vouch_error error = { 0 };
 
-	if (vouch__json_parse(it->before, strlen(it->before), &before,
-			      &error) != VOUCH_OK ||
-	    vouch__json_parse(it->after, strlen(it->after), &after, &error) !=
-		    VOUCH_OK)
+	if (vouch__json_parse(it->after, strlen(it->after), &after, &error) !=
+	    VOUCH_OK)
 		return cli_fail(cli, &error);
-	json = supposition(it, count, changes, before, after);
+	json = supposition(it, count, changes, after);
 	if (cli->format == CLI_TEXT)
 		text_show(json);
 	else if (cli->format == CLI_JSON)
@@ -286,24 +259,20 @@ static enum cli_status show(struct cli *cli, const struct supposing *it,
 	return CLI_DONE;
 }
 
-/* What was collected already takes in no more words. */
-static enum cli_status past_check(const struct cli *cli)
-{
-	if (cli->call.assert_down_count == 0 && cli->call.reason[0] == '\0')
-		return CLI_DONE;
-	return cli_misuse("vouch: what-if: --assert-down and --reason "
-			  "apply only to live evidence. With ID or FILE, "
-			  "use the change NODE=asserted-down.\n");
-}
-
 static enum cli_status suppose(struct cli *cli, struct supposing *it, int argc,
 			       char **argv)
 {
 	const char *source = argc > 0 && !strchr(argv[0], '=') ? argv[0] : NULL;
 	enum cli_status would_be;
 
+	/* What was collected already takes in no more words. */
+	if (source &&
+	    (cli->call.assert_down_count != 0 || cli->call.reason[0] != '\0'))
+		return cli_misuse(
+			"vouch: what-if: --assert-down and --reason "
+			"apply only to live evidence. With ID or FILE, "
+			"use the change NODE=asserted-down.\n");
 	if (source) {
-		CLI_TRY(past_check(cli));
 		argc--;
 		argv++;
 	}
@@ -318,18 +287,12 @@ static enum cli_status suppose(struct cli *cli, struct supposing *it, int argc,
 
 enum cli_status cmd_what_if(struct cli *cli, int argc, char **argv)
 {
-	struct supposing *it = calloc(1, sizeof(*it));
-	enum cli_status status;
+	VOUCH_LOCAL(struct supposing, it);
+	const enum cli_status status = suppose(cli, it, argc, argv);
 
-	if (!it) {
-		(void)fprintf(stderr, "vouch: out of memory\n");
-		return CLI_FAILED;
-	}
-	status = suppose(cli, it, argc, argv);
 	free(it->document);
 	free(it->supposed);
-	vouch_text_free(it->before);
+	json_object_put(it->before);
 	vouch_text_free(it->after);
-	free(it);
 	return status;
 }

@@ -45,6 +45,10 @@ enum cli_status record_of_decision(struct cli *cli, const char *id,
 
 /* --- Replay (decision_compare.c) --- */
 
+/* Returns true if a finding of the verdict equals that one in these keys. */
+int decision_has_finding(struct json_object *verdict,
+			 struct json_object *finding, const char *const *keys);
+
 enum decision_match {
 	DECISION_DIFFERS = 0, /* no correction explains the difference */
 	DECISION_CORRECTED,   /* a permit has become a veto, or the reverse */

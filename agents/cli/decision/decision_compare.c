@@ -87,10 +87,11 @@ static int findings_agree(struct json_object *verdict,
 	return 1;
 }
 
-static int has_finding(struct json_object *verdict, struct json_object *finding)
+int decision_has_finding(struct json_object *verdict,
+			 struct json_object *finding, const char *const *keys)
 {
 	VOUCH_EACH_ELEMENT (other, vouch__json_array(verdict, "findings"))
-		if (are_equal(finding, other, finding_keys))
+		if (are_equal(finding, other, keys))
 			return 1;
 	return 0;
 }
@@ -104,7 +105,8 @@ static int applies(const struct correction *it, struct json_object *then,
 	VOUCH_EACH_ELEMENT (finding, findings)
 		if (rule_of(finding) == it->rule &&
 		    vouch__report_is(finding, "reason", it->reason) &&
-		    !has_finding(it->is_journalled ? now : then, finding))
+		    !decision_has_finding(it->is_journalled ? now : then,
+					  finding, finding_keys))
 			return 1;
 	return 0;
 }
