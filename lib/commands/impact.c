@@ -216,12 +216,6 @@ void impact_show(const struct impact *impact, FILE *out)
 	destruction_show(impact, out);
 }
 
-static void text_add(struct json_object *json, const char *key,
-		     const char *text)
-{
-	field_json(json, key, text ? json_object_new_string(text) : NULL);
-}
-
 struct json_object *impact_json(const struct impact *impact)
 {
 	struct json_object *list = json_object_new_array();
@@ -233,13 +227,13 @@ struct json_object *impact_json(const struct impact *impact)
 
 		if (!json)
 			continue;
-		text_add(json, "effect", effects[entry->effect]);
-		text_add(json, "kind",
-			 entry->effect == IMPACT_WARNING
-				 ? NULL
-				 : vouch__item_kind_name(entry->kind));
-		text_add(json, "name", entry->name);
-		text_add(json, "text", entry->text);
+		field_text(json, "effect", effects[entry->effect]);
+		field_text(json, "kind",
+			   entry->effect == IMPACT_WARNING
+				   ? NULL
+				   : vouch__item_kind_name(entry->kind));
+		field_text(json, "name", entry->name);
+		field_text(json, "text", entry->text);
 		(void)json_object_array_add(list, json);
 	}
 	return list;

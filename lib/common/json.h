@@ -154,10 +154,12 @@ vouch__format_check(struct json_object *json, const char *what,
  * missing or null, which a reader treats as unknown (P6-F1).
  */
 
+/* NULL is written as null. */
 static inline void field_text(struct json_object *json, const char *key,
 			      const char *text)
 {
-	(void)json_object_object_add(json, key, json_object_new_string(text));
+	(void)json_object_object_add(
+		json, key, text ? json_object_new_string(text) : NULL);
 }
 
 static inline void field_number(struct json_object *json, const char *key,

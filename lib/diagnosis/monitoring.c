@@ -146,8 +146,7 @@ struct json_object *vouch__health_json(const struct vouch_health *health)
 	if (!json)
 		return NULL;
 	field_text(json, "node", health->node);
-	field_json(json, "role",
-		   health->role ? json_object_new_string(health->role) : NULL);
+	field_text(json, "role", health->role);
 	vouch__lag_put(json, &health->lag, health->lag.not_replayed);
 	if (health->reason[0] != '\0')
 		field_text(json, "reason", health->reason);

@@ -60,9 +60,7 @@ static void holding_show(const struct look *snapshot, struct json_object *json)
 
 	vouch__holding_tell(snapshot->config, snapshot->grants,
 			    snapshot->grant_count, snapshot->probes, &holding);
-	field_json(one, "holder",
-		   holding.holder[0] ? json_object_new_string(holding.holder)
-				     : NULL);
+	field_text(one, "holder", holding.holder[0] ? holding.holder : NULL);
 	field_json(one, "epoch",
 		   holding.epoch ? json_object_new_int64((int64_t)holding.epoch)
 				 : NULL);

@@ -224,20 +224,15 @@ static const struct {
 	  "take over with every commit that waited for a standby." },
 };
 
-static const char *field(struct json_object *list, size_t i, const char *key)
-{
-	const char *text = json_object_get_string(json_object_object_get(
-		json_object_array_get_idx(list, i), key));
-
-	return text ? text : "";
-}
-
 size_t vouch__writers_phrase(const struct vouch_writers *writers,
 			     const char *utc, char *text, size_t size)
 {
 	VOUCH_OWNED_JSON(list) = vouch__writers_at(writers, utc);
 	const size_t count = vouch__json_length(list);
-	const char *first = count > 0 ? field(list, 0, "name") : "";
+	const char *first =
+		count > 0 ? vouch__json_text(json_object_array_get_idx(list, 0),
+					     "name")
+			  : "";
 
 	if (strlen(first) > NAME_MAX_SHOWN)
 		first = "a writer that vouch status lists";
@@ -328,7 +323,7 @@ void vouch__writers_also(const struct vouch_writers *writers, const char *utc,
 	struct json_object *also = json_object_object_get(summary, "also");
 	VOUCH_OWNED_JSON(list) = vouch__writers_at(writers, utc);
 
-	for (size_t i = 0; also && i < vouch__json_length(list); i++) {
+	VOUCH_EACH_ELEMENT (writer, also ? list : NULL) {
 		struct json_object *sentence = json_object_new_object();
 		char *text;
 
@@ -336,8 +331,8 @@ void vouch__writers_also(const struct vouch_writers *writers, const char *utc,
 		    asprintf(&text,
 			     "%s is an asynchronous writer. To fix it, run "
 			     "on the primary: %s",
-			     field(list, i, "name"),
-			     field(list, i, "fix")) < 0) {
+			     vouch__json_text(writer, "name"),
+			     vouch__json_text(writer, "fix")) < 0) {
 			json_object_put(sentence);
 			break;
 		}

@@ -42,10 +42,9 @@ static struct json_object *result_make(const struct site_run *it)
 					 : site_other_primary(view);
 	struct json_object *json = json_object_new_object();
 
-	field_json(json, "primary",
+	field_text(json, "primary",
 		   primary < view->both.member_count
-			   ? json_object_new_string(
-				     view->both.members[primary].name)
+			   ? view->both.members[primary].name
 			   : NULL);
 	field_flag(json, "changed", it->call->has_changed);
 	field_json(json, "impact", impact_json(&it->impact));

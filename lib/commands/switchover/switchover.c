@@ -885,15 +885,12 @@ static void result_set(const struct switchover *it, enum vouch_error_code code)
 			"%s is already the primary. Nothing was changed.",
 			it->to);
 	}
-	field_json(json, "primary",
+	field_text(json, "primary",
 		   primary < it->config->member_count
-			   ? json_object_new_string(
-				     it->config->members[primary].name)
+			   ? it->config->members[primary].name
 			   : NULL);
 	field_flag(json, "changed", it->changed);
-	field_json(json, "error",
-		   code == VOUCH_OK ? NULL
-				    : json_object_new_string(it->error.text));
+	field_text(json, "error", code == VOUCH_OK ? NULL : it->error.text);
 	field_json(json, "impact", impact_json(&it->impact));
 	it->call->result = json;
 }

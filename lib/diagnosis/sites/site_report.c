@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "authority/site_handover.h"
+#include "common/json.h"
 #include "kernel/proof/proof_site_order.h"
 #include "summary/phrases.h"
 
@@ -458,8 +459,6 @@ void site_table(const struct site_view *view, const uint8_t *parted,
 	}
 }
 
-#define PUT(json, key, value) (void)json_object_object_add(json, key, value)
-
 static struct json_object *bytes_json(int64_t bytes)
 {
 	return bytes < 0 ? NULL : json_object_new_int64(bytes);
@@ -470,31 +469,27 @@ struct json_object *site_json(const struct site_view *view)
 	struct json_object *json = json_object_new_object(),
 			   *nodes = json_object_new_array();
 
-	PUT(json, "name", json_object_new_string(view->sites.own));
-	PUT(json, "follows", json_object_new_boolean(site_follows(view)));
-	PUT(json, "other", json_object_new_string(view->sites.other));
-	PUT(json, "lag_bytes", bytes_json(site_lag(view)));
+	field_text(json, "name", view->sites.own);
+	field_flag(json, "follows", site_follows(view));
+	field_text(json, "other", view->sites.other);
+	field_json(json, "lag_bytes", bytes_json(site_lag(view)));
 	for (uint32_t i = 0; i < view->both.member_count; i++) {
 		const struct vouch_site_answer *answer = &view->answers[i];
+		const char *source = answer->notice.source;
 		struct json_object *node = json_object_new_object();
 
-		PUT(node, "name", json_object_new_string(name_of(view, i)));
-		PUT(node, "site",
-		    json_object_new_string(i < view->own_count
-						   ? view->sites.own
-						   : view->sites.other));
-		PUT(node, "answers", json_object_new_boolean(answer->answers));
-		PUT(node, "writable",
-		    json_object_new_boolean(answer->is_writable));
-		PUT(node, "streams",
-		    json_object_new_boolean(answer->notice.streams));
-		PUT(node, "source",
-		    answer->notice.source[0]
-			    ? json_object_new_string(answer->notice.source)
-			    : NULL);
-		PUT(node, "not_received_bytes", bytes_json(behind(view, i)));
+		field_text(node, "name", name_of(view, i));
+		field_text(node, "site",
+			   i < view->own_count ? view->sites.own
+					       : view->sites.other);
+		field_flag(node, "answers", answer->answers);
+		field_flag(node, "writable", answer->is_writable);
+		field_flag(node, "streams", answer->notice.streams);
+		field_text(node, "source", source[0] ? source : NULL);
+		field_json(node, "not_received_bytes",
+			   bytes_json(behind(view, i)));
 		(void)json_object_array_add(nodes, node);
 	}
-	PUT(json, "nodes", nodes);
+	field_json(json, "nodes", nodes);
 	return json;
 }
