@@ -227,29 +227,21 @@ static void records_compare(struct look *snapshot)
 	}
 }
 
-static void wraparound_query(struct vouch_deadline deadline,
-			     struct look *snapshot)
+/* Queries the transaction IDs that are left, and the gaps of the archive. */
+static void primary_query(struct vouch_deadline deadline, struct look *snapshot)
 {
 	const struct vouch_config *config = snapshot->config;
-	const uint32_t primary = members_primary(config, snapshot->probes);
+	const uint32_t at = members_primary(config, snapshot->probes);
+	const struct vouch_member *primary =
+		at < config->member_count ? &config->members[at] : NULL;
 
-	if (primary < config->member_count)
-		vouch__pg_wraparound_observe(config, &config->members[primary],
-					     deadline, &snapshot->wraparound);
+	if (primary)
+		vouch__pg_wraparound_observe(config, primary, deadline,
+					     &snapshot->wraparound);
 	snapshot->scene.has_no_xids =
 		vouch__pg_ids_left(&snapshot->wraparound, VOUCH_PG_XIDS) == 0;
-}
-
-static void gap_observe(struct vouch_deadline deadline, struct look *snapshot)
-{
-	const struct vouch_config *config = snapshot->config;
-	const uint32_t primary = members_primary(config, snapshot->probes);
-
-	vouch__pg_gap_observe(config,
-			      primary < config->member_count
-				      ? &config->members[primary]
-				      : NULL,
-			      deadline, &snapshot->archive_gap);
+	vouch__pg_gap_observe(config, primary, deadline,
+			      &snapshot->archive_gap);
 }
 
 static void modules_observe(const struct vouch_engine *engine,
@@ -361,16 +353,11 @@ struct vouch_lag snapshot_lag(const struct look *snapshot, uint32_t member)
 
 	if (!view || !site_follows(view))
 		return lag;
-	lag.not_received = VOUCH_LAG_UNKNOWN;
-	if (site_other_primary(view) == view->both.member_count ||
-	    !view->answers[member].answers)
+	lag.not_received = site_behind(view, member);
+	if (lag.not_received == VOUCH_LAG_UNKNOWN)
 		return lag;
 	own = &view->answers[member];
 	primary = &view->answers[site_other_primary(view)];
-	lag.not_received =
-		primary->position > own->position
-			? (int64_t)(primary->position - own->position)
-			: 0;
 	lag.not_replayed =
 		primary->position > own->replayed
 			? (int64_t)(primary->position - own->replayed)
@@ -609,8 +596,7 @@ static void cluster_query(struct vouch_context *context,
 		(void)!vouch__pg_delay_observe(snapshot->config, deadline,
 					       snapshot->delay, &error);
 	if (wanted & SNAPSHOT_SITUATION) {
-		wraparound_query(deadline, snapshot);
-		gap_observe(deadline, snapshot);
+		primary_query(deadline, snapshot);
 		modules_observe(context->engine, deadline, wanted, snapshot);
 		sites_query(context, deadline, snapshot);
 		snapshot_situation_find(context, deadline, snapshot);
@@ -652,8 +638,7 @@ static enum vouch_error_code attempts_query(struct vouch_context *context,
 		*error = snapshot->records_error;
 	else
 		members_query(context, deadline, VOUCH_PROBE_BRIEFLY, snapshot);
-	wraparound_query(deadline, snapshot);
-	gap_observe(deadline, snapshot);
+	primary_query(deadline, snapshot);
 	snapshot_commits_check(context->engine, deadline, snapshot);
 	if (snapshot->records_error.code == VOUCH_OK)
 		sites_query(context, deadline, snapshot);

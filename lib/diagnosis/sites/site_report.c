@@ -413,22 +413,6 @@ static void state_text(const struct site_view *view, uint32_t node,
 							: "not receiving WAL");
 }
 
-/* Returns how much of the primary's WAL the node has not received, or -1 if
- * that is unknown. */
-static int64_t behind(const struct site_view *view, uint32_t node)
-{
-	const uint32_t primary = site_follows(view) ? site_other_primary(view)
-						    : site_own_primary(view);
-
-	if (primary == view->both.member_count || primary == node ||
-	    !view->answers[node].answers)
-		return -1;
-	return view->answers[primary].position > view->answers[node].position
-		       ? (int64_t)(view->answers[primary].position -
-				   view->answers[node].position)
-		       : 0;
-}
-
 void site_table(const struct site_view *view, const uint8_t *parted,
 		struct json_object *table)
 {
@@ -453,9 +437,10 @@ void site_table(const struct site_view *view, const uint8_t *parted,
 			is_own ? view->sites.own : view->sites.other, role,
 			is_own && parted[i] ? "diverged, serves no reads"
 					    : state,
-			behind(view, i) < 0
+			site_behind(view, i) < 0
 				? "-"
-				: size_text((uint64_t)behind(view, i), lag));
+				: size_text((uint64_t)site_behind(view, i),
+					    lag));
 	}
 }
 
@@ -487,7 +472,7 @@ struct json_object *site_json(const struct site_view *view)
 		field_flag(node, "streams", answer->notice.streams);
 		field_text(node, "source", source[0] ? source : NULL);
 		field_json(node, "not_received_bytes",
-			   bytes_json(behind(view, i)));
+			   bytes_json(site_behind(view, i)));
 		(void)json_object_array_add(nodes, node);
 	}
 	field_json(json, "nodes", nodes);

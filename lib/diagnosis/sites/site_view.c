@@ -411,17 +411,23 @@ uint32_t site_others_answering(const struct site_view *view)
 	return count;
 }
 
-int64_t site_lag(const struct site_view *view)
+int64_t site_behind(const struct site_view *view, uint32_t node)
 {
-	const uint32_t none = view->both.member_count;
 	const uint32_t primary = site_follows(view) ? site_other_primary(view)
 						    : site_own_primary(view);
+
+	if (primary == view->both.member_count || primary == node ||
+	    !view->answers[node].answers)
+		return -1;
+	return view->answers[primary].position > view->answers[node].position
+		       ? (int64_t)(view->answers[primary].position -
+				   view->answers[node].position)
+		       : 0;
+}
+
+int64_t site_lag(const struct site_view *view)
+{
 	const uint32_t best = site_furthest(view, !site_follows(view));
 
-	if (primary == none || best == none)
-		return -1;
-	return view->answers[primary].position > view->answers[best].position
-		       ? (int64_t)(view->answers[primary].position -
-				   view->answers[best].position)
-		       : 0;
+	return best < view->both.member_count ? site_behind(view, best) : -1;
 }

@@ -72,8 +72,10 @@ uint32_t site_other_refusing(const struct site_view *view);
 uint32_t site_earlier_release(const struct site_view *view);
 int site_is_requested_there(const struct site_view *view);
 uint32_t site_others_answering(const struct site_view *view);
-/* Returns how much of the primary's WAL the standby site has not received, or
- * -1 if that is unknown. */
+/* Returns how much of the primary's WAL the node has not received, or -1 if
+ * that is unknown. */
+int64_t site_behind(const struct site_view *view, uint32_t node);
+/* The same for the standby site as a whole. */
 int64_t site_lag(const struct site_view *view);
 
 static inline int site_follows(const struct site_view *view)
