@@ -8,6 +8,7 @@
 #include "authority/primary_report.h"
 #include "common/json.h"
 #include "common/shape.h"
+#include "kernel/parts.h"
 #include "kernel/scratch.h"
 #include "records/authority/operator_records.h"
 #include "standby/rejoin.h"
@@ -94,7 +95,6 @@ static const char *admitted_text(const struct look *snapshot, uint32_t i)
 {
 	const struct vouch_evidence *evidence = &snapshot->evidence;
 	const struct vouch_probe *probe = &snapshot->probes[i];
-	const struct vouch_admission *latest = NULL;
 
 	if (probe->condition == VOUCH_PRESENT && probe->in_recovery == VOUCH_NO)
 		return "-";
@@ -102,124 +102,81 @@ static const char *admitted_text(const struct look *snapshot, uint32_t i)
 	    evidence->rows.condition != VOUCH_PRESENT ||
 	    probe->incarnation[0] == '\0')
 		return "?";
-	VOUCH_EACH (one, evidence->admissions, evidence->admission_count) {
-		if (one->node == i && (!latest || one->serial > latest->serial))
-			latest = one;
-	}
-	return latest && strcmp(latest->incarnation, probe->incarnation) == 0
+	return vouch__is_admitted(evidence, (uint8_t)i, probe->incarnation)
 		       ? "yes"
 		       : "no";
 }
 
-struct member {
-	const char *name;
-	const struct vouch_probe *probe;
-	const struct vouch_error *silence; /* why it does not answer */
-	char position[40];
-	struct vouch_lag lag;
-	const char *admitted;
-	int holds_reads;
-	const char *parted_from;  /* NULL: not known to have diverged */
-	struct divergence parted; /* .at is 0: it does not answer itself */
-};
-
-/* Returns whether the member is safe for readers (P6-S3). That is unknown if
- * the member does not respond, unless it reports the cause. */
-static const char *read_safety(const struct member *member)
+/* Returns the primary from which a member has diverged, by the member's
+ * response or by its refusal, or NULL. Only a response sets parted->at. */
+static const char *parted_from_find(const struct look *snapshot, uint32_t i,
+				    struct divergence *parted)
 {
-	if (member->parted_from || member->holds_reads)
-		return "no";
-	return member->probe->condition == VOUCH_PRESENT ? "yes" : "unknown";
+	const uint32_t count = snapshot->config->member_count;
+
+	if (divergence_find(snapshot->probes, count, i, parted) ||
+	    (divergence_is_reported(&snapshot->probes[i],
+				    &snapshot->silences[i]) &&
+	     vouch__primaries_find(snapshot->probes, count, i, &parted->from) ==
+		     1))
+		return snapshot->config->members[parted->from].name;
+	return NULL;
 }
 
-static void reads_json(struct json_object *json, const struct member *member)
+/* Reports whether the member is safe for readers (P6-S3). That is unknown if
+ * the member does not respond, unless it reports the cause. */
+static void reads_put(const struct look *snapshot, uint32_t i,
+		      const char *parted_from, struct json_object *json)
 {
+	const int responds = snapshot->probes[i].condition == VOUCH_PRESENT;
 	char text[VOUCH_TEXT_SIZE] = "";
 
-	field_text(json, "read_safety", read_safety(member));
-	if (member->holds_reads)
+	if (snapshot->modules[i].holds_reads)
 		VOUCH_COPY(text, "P6-S1: queries wait, because this member may "
 				 "have commits that are not replicated");
-	if (member->parted_from)
+	if (parted_from)
 		VOUCH_PRINT(text,
 			    "P6-S3: this member has diverged from %s. On "
 			    "this member, run: vouch rejoin",
-			    member->parted_from);
-	field_json(json, "blocking_reason",
-		   text[0] ? json_object_new_string(text) : NULL);
+			    parted_from);
+	field_text(json, "read_safety",
+		   text[0]    ? "no"
+		   : responds ? "yes"
+			      : "unknown");
+	field_text(json, "blocking_reason", text[0] ? text : NULL);
 }
 
-static void member_json(struct json_object *members,
-			const struct member *member)
+static struct json_object *member_json(const struct look *snapshot, uint32_t i)
 {
+	const struct vouch_probe *probe = &snapshot->probes[i];
+	const struct vouch_error *silence = &snapshot->silences[i];
+	const struct vouch_lag lag = vouch__lag_of(
+		snapshot->probes, snapshot->config->member_count, i);
+	struct divergence parted = { 0 };
+	const char *parted_from = parted_from_find(snapshot, i, &parted);
 	struct json_object *json = json_object_new_object();
-	const struct vouch_probe *probe = member->probe;
+	char lsn[40];
 
-	field_text(json, "name", member->name);
-	field_text(json, "state", state_name(probe, member->silence));
+	field_text(json, "name", snapshot->config->members[i].name);
+	field_text(json, "state", state_name(probe, silence));
 	field_number(json, "timeline", probe->timeline);
-	field_text(json, "position", member->position);
-	vouch__lag_put(json, &member->lag, member->lag.not_received);
+	vouch__lsn_text(
+		probe->condition == VOUCH_PRESENT ? vouch__probe_end(probe) : 0,
+		lsn, sizeof(lsn));
+	field_text(json, "position", lsn);
+	vouch__lag_put(json, &lag, lag.not_received);
 	field_number(json, "epoch", (int64_t)probe->epoch);
 	field_text(json, "incarnation", probe->incarnation);
-	field_text(json, "admitted", member->admitted);
-	reads_json(json, member);
-	if (probe->condition != VOUCH_PRESENT && member->silence->text[0])
-		field_text(json, "reason", member->silence->text);
-	if (member->parted_from) {
-		char text[40];
-
-		vouch__lsn_text(member->parted.at, text, sizeof(text));
-		field_text(json, "parted_from", member->parted_from);
-		if (member->parted.at)
-			field_text(json, "parted_at", text);
-	}
-	(void)json_object_array_add(members, json);
-}
-
-/* Finds the primary from which a member has diverged, by the member's response
- * or by its refusal. */
-static void diverged_member_fill(const struct look *snapshot, uint32_t i,
-				 struct member *member)
-{
-	const struct vouch_config *config = snapshot->config;
-	uint32_t from;
-
-	if (divergence_find(snapshot->probes, config->member_count, i,
-			    &member->parted))
-		member->parted_from = config->members[member->parted.from].name;
-	else if (divergence_is_reported(&snapshot->probes[i],
-					member->silence) &&
-		 vouch__primaries_find(snapshot->probes, config->member_count,
-				       i, &from) == 1)
-		member->parted_from = config->members[from].name;
-}
-
-static void members_show(const struct look *snapshot, struct json_object *json)
-{
-	const struct vouch_config *config = snapshot->config;
-	struct json_object *members = json_object_new_array();
-
-	for (uint32_t i = 0; members && i < config->member_count; i++) {
-		const struct vouch_probe *probe = &snapshot->probes[i];
-		struct member member = {
-			.name = config->members[i].name,
-			.probe = probe,
-			.silence = &snapshot->silences[i],
-			.lag = vouch__lag_of(snapshot->probes,
-					     config->member_count, i),
-			.admitted = admitted_text(snapshot, i),
-			.holds_reads = snapshot->modules[i].holds_reads,
-		};
-
-		vouch__lsn_text(probe->condition == VOUCH_PRESENT
-					? vouch__probe_end(probe)
-					: 0,
-				member.position, sizeof(member.position));
-		diverged_member_fill(snapshot, i, &member);
-		member_json(members, &member);
-	}
-	field_json(json, "members", members);
+	field_text(json, "admitted", admitted_text(snapshot, i));
+	reads_put(snapshot, i, parted_from, json);
+	if (probe->condition != VOUCH_PRESENT && silence->text[0])
+		field_text(json, "reason", silence->text);
+	if (parted_from)
+		field_text(json, "parted_from", parted_from);
+	vouch__lsn_text(parted.at, lsn, sizeof(lsn));
+	if (parted.at)
+		field_text(json, "parted_at", lsn);
+	return json;
 }
 
 /* Without a running server here, the contract cannot be read. The contract of
@@ -318,6 +275,7 @@ void status_details_put(const struct look *snapshot, struct json_object *json)
 {
 	struct json_object *hooks = vouch__hook_failures_json(&snapshot->hooks);
 	struct json_object *overrides = json_object_new_array();
+	struct json_object *members = json_object_new_array();
 
 	down_show(snapshot, json);
 	if (hooks)
@@ -336,6 +294,8 @@ void status_details_put(const struct look *snapshot, struct json_object *json)
 	field_json(json, "words", overrides);
 	contract_put(snapshot, json);
 	server_say(snapshot, json);
-	members_show(snapshot, json);
+	for (uint32_t i = 0; members && i < snapshot->config->member_count; i++)
+		(void)json_object_array_add(members, member_json(snapshot, i));
+	field_json(json, "members", members);
 	status_verdicts_put(snapshot, json);
 }
