@@ -306,19 +306,19 @@ enum vouch_error_code vouch_status(struct vouch_database *database,
 				   const char *const *options, char **status,
 				   struct vouch_error *error)
 {
+	VOUCH_LOCAL(struct look, snapshot);
+	VOUCH_OWNED_JSON(json) = NULL;
 	struct vouch_error own = { 0 };
-	struct json_object *json = NULL;
 	enum vouch_error_code code;
 
 	*status = NULL;
 	error = error ? error : &own;
 	VOUCH_TRY(vouch__database_enter(database, options, 0, error));
-	code = vouch__status_json(database->call, &json, error);
-	code = vouch__database_leave(database, code, error);
-	if (code != VOUCH_OK) {
-		json_object_put(json);
-		return code;
-	}
-	*status = vouch__document_finish(json);
+	code = vouch__status_take(database->call, snapshot, error);
+	if (code == VOUCH_OK && snapshot->summary.count > 0)
+		json = vouch__status_document(snapshot);
+	vouch__cluster_snapshot_release(snapshot);
+	VOUCH_TRY(vouch__database_leave(database, code, error));
+	*status = vouch__document_finish(json_object_get(json));
 	return *status ? VOUCH_OK : VOUCH_NO_MEMORY(error);
 }

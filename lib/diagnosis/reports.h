@@ -10,18 +10,9 @@
 
 /* These functions make the report of `vouch status`. */
 
-/*
- * Makes the document of `vouch status --output-as=json`, which the caller puts.
- * After an error *json is NULL, unless root was refused this node's state
- * directory: the document then has only "summary". call->config gets the
- * contract in force.
- */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__status_json(struct vouch_call *call, struct json_object **json,
-		   struct vouch_error *error);
-
 /* Takes the snapshot for the next two functions. After an error, only
- * snapshot->summary may be reported, and only if it has a sentence. */
+ * snapshot->summary may be reported, and only if it has a sentence.
+ * call->config gets the contract in force. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__status_take(struct vouch_call *call, struct look *snapshot,
 		   struct vouch_error *error);

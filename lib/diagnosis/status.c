@@ -78,21 +78,6 @@ enum vouch_error_code vouch__status_take(struct vouch_call *call,
 	return code;
 }
 
-enum vouch_error_code vouch__status_json(struct vouch_call *call,
-					 struct json_object **json,
-					 struct vouch_error *error)
-{
-	VOUCH_LOCAL(struct look, snapshot);
-	enum vouch_error_code code = vouch__status_take(call, snapshot, error);
-
-	*json = snapshot->summary.count > 0 ? vouch__status_document(snapshot)
-					    : NULL;
-	if (code == VOUCH_OK && !*json)
-		code = VOUCH_NO_MEMORY(error);
-	vouch__cluster_snapshot_release(snapshot);
-	return code;
-}
-
 static int shows_one_primary(const char *document)
 {
 	VOUCH_LOCAL(struct vouch_evidence, evidence);
