@@ -78,14 +78,8 @@ static void facts_write(FILE *out, struct json_object *account)
 	}
 }
 
-char *vouch__account_text(struct json_object *account)
+void vouch__account_write(FILE *out, struct json_object *account)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
-
-	if (!out)
-		return NULL;
 	vouch__text_write(out, vouch__json_text(account, "about"));
 	vouch__text_show(out, " (", vouch__json_text(account, "invariant"),
 			 "):\n");
@@ -93,7 +87,6 @@ char *vouch__account_text(struct json_object *account)
 	facts_write(out, account);
 	line_write(out, "concluded:", account, "concluded");
 	line_write(out, "run:", account, "next");
-	return vouch__stream_finish(out, &text);
 }
 
 /* The attempt that a decision was part of, for people and for programs (P6-O2).
@@ -163,17 +156,6 @@ static void row_write(FILE *out, const char *key, const char *value)
 	vouch__text_show(out, "", value, "\n");
 }
 
-/* 0: out of memory. */
-static int recovery_write(FILE *out, struct json_object *recovery)
-{
-	VOUCH_OWNED_TEXT(text) =
-		recovery ? vouch__account_text(recovery) : NULL;
-
-	if (text)
-		(void)fprintf(out, "\n%s", text);
-	return text || !recovery;
-}
-
 static void moment_write(FILE *out, const struct vouch_story_moment *moment)
 {
 	vouch__text_show(out, "  ",
@@ -188,7 +170,6 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 {
 	size_t size;
 	FILE *out = open_memstream(text, &size);
-	int is_written = 1;
 
 	if (!out) {
 		*text = NULL;
@@ -201,12 +182,11 @@ enum vouch_error_code vouch__story_attempt_text(const struct vouch_story *story,
 			row_write(out, fact->key, fact->value);
 		for (uint32_t i = 0; i < story->moment_count; i++)
 			moment_write(out, &story->moments[i]);
-		is_written = recovery_write(out, story->recovery);
+		if (story->recovery) {
+			(void)fputc('\n', out);
+			vouch__account_write(out, story->recovery);
+		}
 	}
 	*text = vouch__stream_finish(out, text);
-	if (*text && is_written)
-		return VOUCH_OK;
-	free(*text);
-	*text = NULL;
-	return VOUCH_NO_MEMORY(error);
+	return *text ? VOUCH_OK : VOUCH_NO_MEMORY(error);
 }

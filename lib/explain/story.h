@@ -149,8 +149,8 @@ void vouch__account_add(struct vouch_account *account, const char *source,
 /* {"about", "invariant", "began", "read": [{"source", "says"}], "concluded",
  * "next"}; the caller's. NULL when out of memory. */
 struct json_object *vouch__account_encode(const struct vouch_account *account);
-/* The same for people; free() it. NULL when out of memory. */
-char *vouch__account_text(struct json_object *account);
+/* The same for people. */
+void vouch__account_write(FILE *out, struct json_object *account);
 
 /* --- HTML ----------------------------------------------------------------- */
 

@@ -227,6 +227,8 @@ static void it_is_explained(void **state)
 	struct vouch_divergence parted;
 	struct json_object *account;
 	char *text;
+	size_t size;
+	FILE *out;
 
 	begin(it);
 	assert_true(is_proven(it, &promoted, &parted));
@@ -234,7 +236,10 @@ static void it_is_explained(void **state)
 		       "2031-01-31T23:59:59Z");
 	account = vouch__divergence_account(&it->config, &parted);
 	assert_non_null(account);
-	text = vouch__account_text(account);
+	out = open_memstream(&text, &size);
+	assert_non_null(out);
+	vouch__account_write(out, account);
+	assert_int_equal(fclose(out), 0);
 	assert_string_equal(text, expected);
 	free(text);
 	json_object_put(account);

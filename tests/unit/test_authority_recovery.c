@@ -63,12 +63,17 @@ static void explained(struct json_object *outcome, const char *expected)
 {
 	struct json_object *account;
 	char id[VOUCH_NAME_SIZE], *text, *at;
+	size_t size;
+	FILE *out;
 
 	assert_true(json_object_object_get_ex(outcome, "recovery", &account));
 	assert_int_equal(
 		vouch__json_get_text(outcome, "request", id, sizeof(id), NULL),
 		VOUCH_OK);
-	text = vouch__account_text(account);
+	out = open_memstream(&text, &size);
+	assert_non_null(out);
+	vouch__account_write(out, account);
+	assert_int_equal(fclose(out), 0);
 	assert_non_null(text);
 	at = strstr(text, id);
 	assert_non_null(at);

@@ -66,16 +66,12 @@ static struct json_object *account_of_reads(const struct cli *cli)
 /* Prints the account, and releases it. Returns false if there is none. */
 static int account_show(const struct cli *cli, struct json_object *account)
 {
-	VOUCH_OWNED_TEXT(text) = NULL;
-
 	if (!account)
 		return 0;
-	if (cli->format == CLI_JSON) {
+	if (cli->format == CLI_JSON)
 		(void)printf("%s\n", vouch__json_line_unescaped(account));
-	} else {
-		text = vouch__account_text(account);
-		(void)fputs(text ? text : "vouch: out of memory\n", stdout);
-	}
+	else
+		vouch__account_write(stdout, account);
 	json_object_put(account);
 	return 1;
 }
