@@ -31,14 +31,16 @@ void vouch__call_changed(struct vouch_call *call, const char *format, ...)
 	call->has_changed = 1;
 }
 
-__attribute__((format(printf, 2, 0))) static void
-line_report(vouch_tell *channel, const char *format, va_list values)
+void vouch__channel_write(vouch_tell *channel, const char *format, ...)
 {
 	char text[2 * VOUCH_PATH_SIZE];
+	va_list values;
 
 	if (!channel)
 		return;
+	va_start(values, format);
 	(void)vsnprintf(text, sizeof(text), format, values);
+	va_end(values);
 	channel(text);
 }
 
@@ -60,25 +62,6 @@ void vouch__call_complete(struct vouch_call *call)
 	field_json(call->result, "steps", steps);
 	field_json(call->result, "summary",
 		   vouch__summary_json(&call->summary));
-}
-
-void vouch__call_progress(const struct vouch_call *call, const char *format,
-			  ...)
-{
-	va_list values;
-
-	va_start(values, format);
-	line_report(call->progress, format, values);
-	va_end(values);
-}
-
-void vouch__call_warn(const struct vouch_call *call, const char *format, ...)
-{
-	va_list values;
-
-	va_start(values, format);
-	line_report(call->warn, format, values);
-	va_end(values);
 }
 
 enum vouch_error_code vouch__call_ask(const struct vouch_call *call,

@@ -71,11 +71,13 @@ void vouch__call_unchanged(struct vouch_call *call, const char *format, ...)
 void vouch__call_changed(struct vouch_call *call, const char *format, ...)
 	VOUCH_PRINTF(2);
 
-void vouch__call_progress(const struct vouch_call *call, const char *format,
-			  ...) VOUCH_PRINTF(2);
-/* Reports something that the person must see even with --quiet. */
-void vouch__call_warn(const struct vouch_call *call, const char *format, ...)
+void vouch__channel_write(vouch_tell *channel, const char *format, ...)
 	VOUCH_PRINTF(2);
+#define vouch__call_progress(call, ...)                                        \
+	vouch__channel_write((call)->progress, __VA_ARGS__)
+/* Reports something that the person must see even with --quiet. */
+#define vouch__call_warn(call, ...)                                            \
+	vouch__channel_write((call)->warn, __VA_ARGS__)
 
 /* Succeeds if the person answers the prompt with `word`. */
 VOUCH_MUST_CHECK enum vouch_error_code

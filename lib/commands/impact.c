@@ -8,8 +8,6 @@
 #include "common/json.h"
 #include "engines/engine_admin.h"
 
-enum impact_effect { IMPACT_WARNING, IMPACT_CHANGES, IMPACT_DESTROYS };
-
 struct impact_entry {
 	enum impact_effect effect;
 	enum vouch_item_kind kind; /* a warning has none */
@@ -109,51 +107,20 @@ static int has_sentence(const struct impact *impact,
 	return 0;
 }
 
-__attribute__((format(printf, 4, 0))) static void
-sentence_add(struct impact *impact, struct impact_entry entry, const char *name,
-	     const char *format, va_list values)
+void impact_add(struct impact *impact, enum impact_effect effect,
+		enum vouch_item_kind kind, const char *name, const char *format,
+		...)
 {
-	if (vasprintf(&entry.text, format, values) < 0) {
+	struct impact_entry entry = { .effect = effect, .kind = kind };
+	va_list values;
+
+	va_start(values, format);
+	if (vasprintf(&entry.text, format, values) < 0)
 		impact->is_out_of_memory = 1;
-		return;
-	}
-	if (has_sentence(impact, &entry, name))
+	else if (has_sentence(impact, &entry, name))
 		free(entry.text);
 	else
 		entry_add(impact, entry, name);
-}
-
-void impact_changes(struct impact *impact, enum vouch_item_kind kind,
-		    const char *name, const char *format, ...)
-{
-	const struct impact_entry entry = { .effect = IMPACT_CHANGES,
-					    .kind = kind };
-	va_list values;
-
-	va_start(values, format);
-	sentence_add(impact, entry, name, format, values);
-	va_end(values);
-}
-
-void impact_destroys(struct impact *impact, enum vouch_item_kind kind,
-		     const char *name, const char *format, ...)
-{
-	const struct impact_entry entry = { .effect = IMPACT_DESTROYS,
-					    .kind = kind };
-	va_list values;
-
-	va_start(values, format);
-	sentence_add(impact, entry, name, format, values);
-	va_end(values);
-}
-
-void impact_warns(struct impact *impact, const char *format, ...)
-{
-	const struct impact_entry entry = { .effect = IMPACT_WARNING };
-	va_list values;
-
-	va_start(values, format);
-	sentence_add(impact, entry, NULL, format, values);
 	va_end(values);
 }
 
@@ -251,18 +218,16 @@ static int destroys(const struct impact *impact, enum vouch_item_kind kind)
 static int lacks_confirmation(const struct impact *impact, const char *given,
 			      char *needed, size_t size)
 {
-	size_t used = 0;
 	int lacks = 0;
 
+	needed[0] = '\0';
 	for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++) {
 		const char *word = vouch__item_kind_name(kind);
 
 		if (!destroys(impact, kind))
 			continue;
 		lacks |= !vouch__list_has(given, ",", word);
-		if (used < size)
-			used += (size_t)snprintf(needed + used, size - used,
-						 "%s%s", used ? "," : "", word);
+		vouch__append(needed, size, ",", "%s", word);
 	}
 	return lacks;
 }

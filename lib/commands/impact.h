@@ -39,22 +39,27 @@ impact_begin(struct impact *impact, const struct vouch_config *config,
 	     struct vouch_error *error);
 void impact_free(struct impact *impact);
 
+enum impact_effect { IMPACT_WARNING, IMPACT_CHANGES, IMPACT_DESTROYS };
+void impact_add(struct impact *impact, enum impact_effect effect,
+		enum vouch_item_kind kind, const char *name, const char *format,
+		...) VOUCH_PRINTF(5);
+
 /*
  * The plan names a change of one item, or of all items of the kind if `name` is
  * NULL. The text is one or more whole sentences. Equal texts are printed once,
  * so that one sentence can name several items.
  */
-void impact_changes(struct impact *impact, enum vouch_item_kind kind,
-		    const char *name, const char *format, ...) VOUCH_PRINTF(4);
+#define impact_changes(impact, kind, name, ...)                                \
+	impact_add(impact, IMPACT_CHANGES, kind, name, __VA_ARGS__)
 /* The same for a change that destroys data, and so needs a confirmation. */
-void impact_destroys(struct impact *impact, enum vouch_item_kind kind,
-		     const char *name, const char *format, ...) VOUCH_PRINTF(4);
+#define impact_destroys(impact, kind, name, ...)                               \
+	impact_add(impact, IMPACT_DESTROYS, kind, name, __VA_ARGS__)
 /* The plan has a step that names this change already, so nothing is printed. */
 void impact_expects(struct impact *impact, enum vouch_item_kind kind,
 		    const char *name);
 /* The plan has a warning that allows no difference. */
-void impact_warns(struct impact *impact, const char *format, ...)
-	VOUCH_PRINTF(2);
+#define impact_warns(impact, ...)                                              \
+	impact_add(impact, IMPACT_WARNING, 0, NULL, __VA_ARGS__)
 
 /* Returns the number of entries that destroy data. No entry is added twice. */
 size_t impact_loss_count(const struct impact *impact);
