@@ -331,11 +331,6 @@ static void conclude(void *state, FILE *plan)
 		loss_show(&it->branch.progress.loss, plan);
 }
 
-static enum vouch_error_code confirm(void *state)
-{
-	return new_history_loss_accept(state);
-}
-
 static const struct vouch_step steps[] = {
 	{ .name = "stop",
 	  .is_due = new_history_is_unrecorded,
@@ -357,7 +352,7 @@ static const struct vouch_procedure procedure = {
 	.runs_hooks = 1,
 	.introduce = introduce,
 	.conclude = conclude,
-	.confirm = confirm,
+	.confirm = new_history_loss_accept,
 };
 
 /* --- the command ---------------------------------------------------------- */

@@ -67,8 +67,7 @@ new_history_plan(struct new_history *it, const char *command, int discards);
 VOUCH_MUST_CHECK enum vouch_error_code
 new_history_loss_find(struct new_history *it);
 void new_history_introduce(void *state, FILE *plan);
-VOUCH_MUST_CHECK enum vouch_error_code
-new_history_loss_accept(struct new_history *it);
+VOUCH_MUST_CHECK enum vouch_error_code new_history_loss_accept(void *state);
 /* Describes what becomes of the other nodes. */
 void new_history_done_say(struct new_history *it,
 			  struct vouch_summary *summary);

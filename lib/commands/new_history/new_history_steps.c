@@ -296,8 +296,9 @@ enum vouch_error_code new_history_loss_find(struct new_history *it)
 				it->config->node);
 }
 
-enum vouch_error_code new_history_loss_accept(struct new_history *it)
+enum vouch_error_code new_history_loss_accept(void *state)
 {
+	struct new_history *it = state;
 	struct vouch_new_history_progress *progress = &it->branch.progress;
 
 	VOUCH_TRY(
@@ -476,10 +477,10 @@ enum vouch_error_code new_history_claim(void *state)
 		return branch->is_given_up ? give_up(it) : code;
 	if (progress->loss.lost[0] != '\0') {
 		progress->loss.next_epoch = progress->history.epoch;
-		code = vouch__loss_record(&it->context, &progress->loss,
-					  vouch__branch_soon(), &it->error);
+		VOUCH_TRY(vouch__loss_record(&it->context, &progress->loss,
+					     vouch__branch_soon(), &it->error));
 	}
-	return code == VOUCH_OK ? vouch__branch_publish(branch) : code;
+	return vouch__branch_publish(branch);
 }
 
 enum vouch_error_code new_history_start(void *state)

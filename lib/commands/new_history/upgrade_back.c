@@ -43,11 +43,6 @@ static enum vouch_error_code old_restart(void *state)
 	return new_history_start_everywhere(state);
 }
 
-static enum vouch_error_code abandon(void *state)
-{
-	return upgrade_abandon(state);
-}
-
 /* Only the node that has begun the upgrade can cancel it. */
 static enum vouch_error_code place_check(void *state)
 {
@@ -82,7 +77,7 @@ static const struct vouch_step cancel_steps[] = {
 	  .label = "restarting the old version",
 	  .text = "Let Pacemaker start the old version." },
 	{ .name = "abandon",
-	  .run = abandon,
+	  .run = upgrade_abandon,
 	  .label = "cancelling the upgrade",
 	  .text = "Remove the record of the upgrade. Remove the new cluster "
 		  "too, unless it may have run." },

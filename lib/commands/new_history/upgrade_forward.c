@@ -61,8 +61,10 @@ static enum vouch_error_code unused_remove(struct upgrading *it)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code upgrade_abandon(struct upgrading *it)
+enum vouch_error_code upgrade_abandon(void *state)
 {
+	struct upgrading *it = state;
+
 	VOUCH_TRY(unused_remove(it));
 	VOUCH_TRY(vouch__pg_upgrade_tidy(&it->job, it->error));
 	VOUCH_TRY(upgrade_inventory_forget(it));

@@ -32,7 +32,7 @@ VOUCH_MUST_CHECK enum vouch_error_code upgrade_forward(struct upgrading *it);
 VOUCH_MUST_CHECK enum vouch_error_code upgrade_back(struct upgrading *it);
 VOUCH_MUST_CHECK enum vouch_error_code upgrade_accept(struct upgrading *it);
 /* Ends an upgrade whose new cluster never ran, and removes that cluster. */
-VOUCH_MUST_CHECK enum vouch_error_code upgrade_abandon(struct upgrading *it);
+VOUCH_MUST_CHECK enum vouch_error_code upgrade_abandon(void *state);
 
 /* --- upgrade_checks.c ----------------------------------------------------- */
 

@@ -413,10 +413,7 @@ enum vouch_error_code site_lost(struct site_run *it)
 		impact_warn_of_statistics(&it->impact, it->config, NULL);
 	it->steps.is_always_shown = 1;
 	code = vouch__steps_run(&it->steps, &lost_procedure, &asked);
-	if (code == VOUCH_OK && it->call->dry_run)
-		vouch__summary_say(done, "",
-				   "Nothing was changed: this was a dry run.");
-	else if (code == VOUCH_OK)
+	if (code == VOUCH_OK && !it->call->dry_run)
 		vouch__summary_say(done, "",
 				   "When site %s returns, it promotes no node, "
 				   "and 'vouch status' there shows what to "

@@ -417,16 +417,6 @@ static void seal_introduce(void *state, FILE *plan)
 			      sites->other, sites->other);
 }
 
-/* Writing the file once more needs no consent. */
-static enum vouch_error_code seal_confirm(void *state)
-{
-	struct site_run *it = ((struct sealing *)state)->run;
-
-	return site_follows(&it->view)
-		       ? VOUCH_OK
-		       : vouch__call_confirm(it->call, "yes", &it->error);
-}
-
 static enum vouch_error_code primary_demote(void *state)
 {
 	struct site_run *it = ((struct sealing *)state)->run;
@@ -481,7 +471,6 @@ static const struct vouch_procedure seal_procedure = {
 		},
 	.prepare = seal_prepare,
 	.introduce = seal_introduce,
-	.confirm = seal_confirm,
 };
 
 enum vouch_error_code site_seal_write(struct site_run *it)
@@ -492,6 +481,8 @@ enum vouch_error_code site_seal_write(struct site_run *it)
 	struct file *file = &sealing.file;
 	enum vouch_error_code code = leave_check(it);
 
+	/* Writing the file once more needs no consent. */
+	it->steps.is_confirmed = site_follows(&it->view);
 	if (code == VOUCH_OK && it->call->dry_run)
 		return vouch__steps_run(&it->steps, &seal_procedure, &sealing);
 	if (code == VOUCH_OK)
@@ -587,13 +578,6 @@ static enum vouch_error_code take_run(void *state)
 	return code;
 }
 
-/* The person has consented at the other site, when the seal was written. */
-static enum vouch_error_code take_confirm(void *state)
-{
-	(void)state;
-	return VOUCH_OK;
-}
-
 static const struct vouch_procedure take_procedure = {
 	.runs_hooks = 1,
 	.steps =
@@ -608,7 +592,6 @@ static const struct vouch_procedure take_procedure = {
 			  .only_waits = 1 },
 			{ 0 },
 		},
-	.confirm = take_confirm,
 };
 
 enum vouch_error_code site_seal_take(struct site_run *it)
@@ -626,5 +609,8 @@ enum vouch_error_code site_seal_take(struct site_run *it)
 	}
 	VOUCH_TRY(address_check(it, &it->seal));
 	impact_warn_of_statistics(&it->impact, it->config, NULL);
+	/* The person has consented at the other site, when the seal was
+	 * written. */
+	it->steps.is_confirmed = 1;
 	return vouch__steps_run(&it->steps, &take_procedure, it);
 }
