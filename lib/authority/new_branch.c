@@ -13,7 +13,6 @@
 #include "common/os/paths.h"
 #include "explain/phrase.h"
 #include "explain/remedy.h"
-#include "explain/stop.h"
 #include "evidence/judged_records.h"
 #include "kernel/decide.h"
 #include "kernel/proof/proof_receipt.h"

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "commands/hook_report.h"
+/*
+ * The agents run the hooks in the background. A command that has caused a
+ * promotion waits for their results, and warns of each failure.
+ */
+#include "commands/steps.h"
 
 #include "records/authority/cluster_records.h"
 #include "records/events/hook_results.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "commands/steps.h"
 
-#include "commands/hook_report.h"
 #include "standby/running_command.h"
 
 struct plan {

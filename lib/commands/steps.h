@@ -83,4 +83,10 @@ vouch__steps_resume_advise(const struct vouch_steps *steps,
 /* Returns the names in `done` as an array. */
 struct json_object *vouch__steps_json(const struct vouch_steps *steps);
 
+/* --- hook_report.c -------------------------------------------------------- */
+
+/* Returns the epoch before the command's first step, or 0 if it is unknown. */
+uint64_t hook_report_begin(const struct vouch_call *call);
+void hook_report_end(struct vouch_call *call, uint64_t first_epoch);
+
 #endif

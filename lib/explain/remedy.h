@@ -92,6 +92,14 @@ void vouch__changes_apply(const struct vouch_evidence *evidence,
 void vouch__restart_suppose(const struct vouch_evidence *evidence, uint32_t k,
 			    struct vouch_evidence *changed);
 
+/* What a stop by Pacemaker would prove. These suppositions permit nothing. */
+
+/* Returns true if the node runs an idle standby that Pacemaker has started. */
+int vouch__is_stoppable(const struct vouch_evidence *evidence, uint8_t node);
+/* Supposes that all such standbys are stopped. */
+void vouch__stop_suppose(const struct vouch_evidence *evidence,
+			 struct vouch_evidence *changed);
+
 /* Can the two not be true together? A node has one fate. */
 int vouch__changes_exclude(const struct vouch_change *a,
 			   const struct vouch_change *b);

@@ -3,7 +3,6 @@
  * evidence. */
 #include "evidence/assertion.h"
 #include "explain/remedy.h"
-#include "explain/stop.h"
 #include "kernel/parts.h"
 #include "kernel/scratch.h"
 

@@ -4,12 +4,10 @@
 #include <ctype.h>
 
 #include "explain/loss_bound.h"
-#include "explain/stop.h"
 #include "kernel/decide.h"
 #include "kernel/rules.h"
 #include "summary/loss_text.h"
 #include "summary/refused_part.h"
-#include "summary/two_sides.h"
 
 /* Until this change is made, no data loss can be accepted either. */
 static const struct vouch_change accept_collation = { VOUCH_CHANGE_TEXT_ORDER,

@@ -71,4 +71,16 @@ void vouch__refused_steps(struct vouch_refused *refused,
 /* Adds what to do. */
 void vouch__refused_advise(struct vouch_refused *refused);
 
+/* two_sides.c */
+struct vouch_two_sides {
+	int is_possible;
+	/* The node whose promotion has acknowledged no commit, and the node of
+	 * the other promotion. Both are VOUCH_NO_NODE if that is unknown. */
+	uint8_t stale, other;
+};
+
+struct vouch_two_sides
+vouch__two_sides_find(const struct vouch_evidence *evidence,
+		      const struct vouch_verdict *verdict);
+
 #endif

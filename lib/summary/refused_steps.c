@@ -6,7 +6,6 @@
  */
 #include "summary/refused_part.h"
 
-#include "explain/stop.h"
 #include "kernel/decide.h"
 #include "kernel/parts.h"
 #include "kernel/rules.h"

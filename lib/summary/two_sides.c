@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "summary/two_sides.h"
+/*
+ * After a lost grant, two nodes may have been promoted with one epoch. The node
+ * with the most WAL may then lack acknowledged commits, so no advice may treat
+ * that node as the best one (P6-S1).
+ */
+#include "summary/refused_part.h"
 
 #include "common/base.h"
 #include "evidence/rival_grants.h"
