@@ -20,37 +20,24 @@ void vouch__account_add(struct vouch_account *account, const char *source,
 	va_end(values);
 }
 
-static enum vouch_error_code facts_encode(struct json_object *json,
-					  const struct vouch_account *account)
-{
-	struct json_object *list = json_object_new_array();
+static VOUCH_TABLE(fact_shape, vouch_account_fact,
+	VOUCH_FIELD(vouch_account_fact, source, "source", TEXT),
+	VOUCH_FIELD(vouch_account_fact, says, "says", NAME),
+);
 
-	VOUCH_TRY(vouch__json_put(json, "read", list));
-	VOUCH_EACH (one, account->facts, account->fact_count) {
-		struct json_object *fact = json_object_new_object();
-
-		VOUCH_TRY(vouch__json_add(list, fact));
-		VOUCH_TRY(vouch__json_put_text(fact, "source", one->source));
-		VOUCH_TRY(vouch__json_put_text(fact, "says", one->says));
-	}
-	return VOUCH_OK;
-}
+static VOUCH_TABLE(account_shape, vouch_account,
+	VOUCH_FIELD(vouch_account, about, "about", NAME),
+	VOUCH_FIELD(vouch_account, invariant, "invariant", TEXT),
+	VOUCH_FIELD(vouch_account, began, "began", NAME),
+	VOUCH_COUNTED(vouch_account, facts, "read", ARRAY, fact_count,
+		      .shape = &fact_shape),
+	VOUCH_FIELD(vouch_account, concluded, "concluded", NAME),
+	VOUCH_OPTIONAL(vouch_account, next, "next", NAME),
+);
 
 struct json_object *vouch__account_encode(const struct vouch_account *account)
 {
-	VOUCH_OWNED_JSON(json) = json_object_new_object();
-
-	if (vouch__json_put_text(json, "about", account->about) != VOUCH_OK ||
-	    vouch__json_put_text(json, "invariant", account->invariant) !=
-		    VOUCH_OK ||
-	    vouch__json_put_text(json, "began", account->began) != VOUCH_OK ||
-	    facts_encode(json, account) != VOUCH_OK ||
-	    vouch__json_put_text(json, "concluded", account->concluded) !=
-		    VOUCH_OK ||
-	    (account->next[0] != '\0' &&
-	     vouch__json_put_text(json, "next", account->next) != VOUCH_OK))
-		return NULL;
-	return json_object_get(json);
+	return vouch__shape_json(&account_shape, account);
 }
 
 static void line_write(FILE *out, const char *label, struct json_object *json,
@@ -101,26 +88,16 @@ static enum vouch_error_code fact_encode(struct json_object *attempt,
 				   strtoull(fact->value, NULL, 10));
 }
 
-static enum vouch_error_code steps_encode(struct json_object *attempt,
-					  const struct vouch_story *story)
-{
-	struct json_object *steps = json_object_new_array();
+static VOUCH_TABLE(moment_shape, vouch_story_moment,
+	VOUCH_OPTIONAL(vouch_story_moment, time, "time", NAME),
+	VOUCH_OPTIONAL(vouch_story_moment, elapsed_ms, "elapsed_ms", NUMBER),
+	VOUCH_FIELD(vouch_story_moment, text, "text", NAME),
+);
 
-	VOUCH_TRY(vouch__json_put(attempt, "steps", steps));
-	VOUCH_EACH (moment, story->moments, story->moment_count) {
-		struct json_object *step = json_object_new_object();
-
-		VOUCH_TRY(vouch__json_add(steps, step));
-		if (moment->time[0] != '\0')
-			VOUCH_TRY(vouch__json_put_text(step, "time",
-						       moment->time));
-		if (moment->elapsed[0] != '\0')
-			VOUCH_TRY(vouch__json_put_u64(step, "elapsed_ms",
-						      moment->elapsed_ms));
-		VOUCH_TRY(vouch__json_put_text(step, "text", moment->text));
-	}
-	return VOUCH_OK;
-}
+static VOUCH_TABLE(steps_shape, vouch_story,
+	VOUCH_COUNTED(vouch_story, moments, "steps", ARRAY, moment_count,
+		      .shape = &moment_shape),
+);
 
 static enum vouch_error_code attempt_put(const struct vouch_story *story)
 {
@@ -128,7 +105,7 @@ static enum vouch_error_code attempt_put(const struct vouch_story *story)
 
 	VOUCH_EACH (fact, story->facts, story->fact_count)
 		VOUCH_TRY(fact_encode(attempt, fact));
-	VOUCH_TRY(steps_encode(attempt, story));
+	VOUCH_TRY(vouch__shape_put(&steps_shape, story, attempt));
 	if (story->recovery)
 		VOUCH_TRY(vouch__json_put(attempt, "recovery",
 					  json_object_get(story->recovery)));

@@ -351,7 +351,7 @@ static void record_read(struct vouch_story *story, struct json_object *record)
 	if (vouch__json_get_u64(record, "elapsed_ms", 1000000000, &elapsed,
 				NULL) != VOUCH_OK)
 		return;
-	moment->elapsed_ms = (uint32_t)elapsed;
+	moment->elapsed_ms = (struct vouch_number){ 1, elapsed };
 	VOUCH_PRINT(moment->elapsed, "%u ms", (unsigned int)elapsed);
 }
 

@@ -7,8 +7,7 @@
 #ifndef VOUCH_EXPLAIN_STORY_H
 #define VOUCH_EXPLAIN_STORY_H
 
-#include <json-c/json.h>
-
+#include "common/shape.h"
 #include "explain/remedy.h"
 #include "kernel/facts/evidence.h"
 
@@ -39,7 +38,7 @@ struct vouch_story_step {
 struct vouch_story_moment {
 	char time[32];	  /* "" where it is not on record, as the next */
 	char elapsed[16]; /* since the request: "412 ms" */
-	uint32_t elapsed_ms;
+	struct vouch_number elapsed_ms;
 	char text[VOUCH_STORY_TEXT];
 };
 

@@ -3,6 +3,7 @@
 #include "summary/summary.h"
 
 #include "common/json.h"
+#include "common/shape.h"
 
 static void sentence_fill(struct vouch_sentence *sentences, uint32_t *count,
 			  uint32_t room, const char *from, const char *format,
@@ -84,54 +85,36 @@ void vouch__summary_write(const struct vouch_summary *summary, int bold,
 		vouch__text_show(out, "    ", offer->command.text, "\n");
 }
 
-static enum vouch_error_code
-sentences_put(struct json_object *json, const char *key,
-	      const struct vouch_sentence *sentences, uint32_t count)
-{
-	struct json_object *list = json_object_new_array();
+static VOUCH_TABLE(sentence_shape, vouch_sentence,
+	VOUCH_FIELD(vouch_sentence, text, "text", NAME),
+	VOUCH_FIELD(vouch_sentence, from, "from", NAME),
+);
+#define SENTENCES(s, f, counted)                                               \
+	VOUCH_COUNTED(s, f, #f, ARRAY, counted, .shape = &sentence_shape)
 
-	VOUCH_TRY(vouch__json_put(json, key, list));
-	VOUCH_EACH (one, sentences, count) {
-		struct json_object *item = json_object_new_object();
+static VOUCH_TABLE(offer_shape, vouch_loss_offer,
+	VOUCH_NESTED(vouch_loss_offer, loss, "", INLINE, vouch__loss_shape, 0),
+	SENTENCES(vouch_loss_offer, sentences, count),
+	VOUCH_FIELD(vouch_loss_offer, command.text, "type", NAME),
+	VOUCH_FIELD(vouch_loss_offer, command.node, "on", NAME),
+);
 
-		VOUCH_TRY(vouch__json_add(list, item));
-		VOUCH_TRY(vouch__json_put_text(item, "text", one->text));
-		VOUCH_TRY(vouch__json_put_text(item, "from", one->from));
-	}
-	return VOUCH_OK;
-}
-
-static enum vouch_error_code offer_put(struct json_object *summary,
-				       const struct vouch_loss_offer *offer)
-{
-	struct json_object *json =
-		vouch__shape_json(&vouch__loss_shape, &offer->loss);
-
-	VOUCH_TRY(vouch__json_put(summary, "loss", json));
-	VOUCH_TRY(sentences_put(json, "sentences", offer->sentences,
-				offer->count));
-	VOUCH_TRY(vouch__json_put_text(json, "type", offer->command.text));
-	return vouch__json_put_text(json, "on", offer->command.node);
-}
+static VOUCH_TABLE(summary_shape, vouch_summary,
+	VOUCH_FIELD(vouch_summary, situation, "situation", NAME),
+	SENTENCES(vouch_summary, sentences, count),
+	VOUCH_OPTIONAL(vouch_summary, command.text, "type", NAME),
+	VOUCH_OPTIONAL(vouch_summary, command.node, "on", NAME),
+	SENTENCES(vouch_summary, also, also_count),
+);
 
 struct json_object *vouch__summary_json(const struct vouch_summary *summary)
 {
-	VOUCH_OWNED_JSON(json) = json_object_new_object();
-	enum vouch_error_code code;
+	VOUCH_OWNED_JSON(json) = vouch__shape_json(&summary_shape, summary);
 
-	code = vouch__json_put_text(json, "situation", summary->situation);
-	if (code == VOUCH_OK)
-		code = sentences_put(json, "sentences", summary->sentences,
-				     summary->count);
-	if (code == VOUCH_OK && summary->command.text[0] != '\0')
-		code = vouch__json_put_text(json, "type",
-					    summary->command.text);
-	if (code == VOUCH_OK && summary->command.node[0] != '\0')
-		code = vouch__json_put_text(json, "on", summary->command.node);
-	if (code == VOUCH_OK)
-		code = sentences_put(json, "also", summary->also,
-				     summary->also_count);
-	if (code == VOUCH_OK && summary->offer.count > 0)
-		code = offer_put(json, &summary->offer);
-	return code == VOUCH_OK ? json_object_get(json) : NULL;
+	if (summary->offer.count > 0 &&
+	    vouch__json_put(json, "loss",
+			    vouch__shape_json(&offer_shape, &summary->offer)) !=
+		    VOUCH_OK)
+		return NULL;
+	return json_object_get(json);
 }
