@@ -8,7 +8,6 @@
 #include "authority/primary_report.h"
 #include "common/json.h"
 #include "common/shape.h"
-#include "kernel/parts.h"
 #include "kernel/scratch.h"
 #include "records/authority/operator_records.h"
 #include "standby/rejoin.h"

@@ -330,7 +330,6 @@ static void successor_examine(struct switchover *it)
 	const struct vouch_member *members = it->config->members;
 	const uint32_t from = it->from_at, to = it->to_at,
 		       both[] = { from, to };
-	struct doctor_examination examination = { facts, findings };
 
 	if (!it->call->progress)
 		return;
@@ -349,7 +348,7 @@ static void successor_examine(struct switchover *it)
 	facts->servers[from].failover_slots[0] = '\0';
 	if (facts->servers[from].condition == VOUCH_PRESENT &&
 	    facts->servers[to].condition == VOUCH_PRESENT)
-		doctor_successor_examine(&examination, from, to);
+		doctor_successor_examine(facts, from, to, findings);
 	for (uint32_t i = 0; i < findings->count; i++) {
 		vouch__call_progress(it->call, "%s", findings->list[i].text);
 		vouch__call_progress(it->call, "%s", findings->list[i].mend);

@@ -32,9 +32,9 @@ const struct finding_row finding_rows[] = {
 #undef ROW
 };
 
-const size_t finding_row_count = sizeof(finding_rows) / sizeof(finding_rows[0]);
+const size_t finding_row_count = VOUCH_COUNT(finding_rows);
 static const struct finding_row *const rows_end =
-	finding_rows + sizeof(finding_rows) / sizeof(finding_rows[0]);
+	finding_rows + VOUCH_COUNT(finding_rows);
 
 /* The members are the first of the evidence's nodes. */
 static int detect(struct detection *it, uint32_t node)
@@ -153,8 +153,7 @@ void vouch__doctor_examine(const struct look *snapshot,
 				.findings = findings };
 
 	findings->count = 0;
-	for (const struct finding_row *first = finding_rows; first < rows_end;
-	     first++) {
+	VOUCH_EACH (first, finding_rows, finding_row_count) {
 		if (!first->check || first->is_grouped)
 			continue;
 		for (uint32_t i = 0; i < VOUCH_NODES_MAX; i++) {
@@ -167,15 +166,14 @@ void vouch__doctor_examine(const struct look *snapshot,
 	}
 }
 
-void doctor_successor_examine(struct doctor_examination *examination,
-			      uint32_t primary, uint32_t i)
+void doctor_successor_examine(const struct look *snapshot, uint32_t primary,
+			      uint32_t i, struct doctor_findings *findings)
 {
-	struct detection it = { .snapshot = examination->facts,
+	struct detection it = { .snapshot = snapshot,
 				.primary = primary,
-				.findings = examination->findings };
+				.findings = findings };
 
-	for (const struct finding_row *row = finding_rows; row < rows_end;
-	     row++) {
+	VOUCH_EACH (row, finding_rows, finding_row_count) {
 		it.row = row;
 		if (row->precedes_switchover)
 			check(&it, i);
@@ -206,8 +204,7 @@ const struct finding_row *finding_next(const struct look *snapshot,
 	for (;;) {
 		const struct finding_row *next = NULL;
 
-		for (const struct finding_row *row = finding_rows;
-		     row < rows_end; row++) {
+		VOUCH_EACH (row, finding_rows, finding_row_count) {
 			if (row->place == place && row->order > after &&
 			    (!next || row->order < next->order))
 				next = row;
@@ -231,8 +228,7 @@ void findings_remark(const struct look *snapshot, struct vouch_summary *summary)
 {
 	struct detection it = { .snapshot = snapshot, .remarks = summary };
 
-	for (const struct finding_row *row = finding_rows; row < rows_end;
-	     row++) {
+	VOUCH_EACH (row, finding_rows, finding_row_count) {
 		const uint32_t count = row->scope < EACH_NODE
 					       ? 1
 					       : snapshot->config->member_count;

@@ -15,15 +15,10 @@ extern const size_t finding_row_count;
 void vouch__doctor_examine(const struct look *snapshot,
 			   struct doctor_findings *findings);
 
-struct doctor_examination {
-	const struct look *facts;
-	struct doctor_findings *findings;
-};
-
 /* Adds what member i would lack if it took over from that primary. It needs
  * only the configuration and the `servers` of the snapshot. */
-void doctor_successor_examine(struct doctor_examination *it, uint32_t primary,
-			      uint32_t i);
+void doctor_successor_examine(const struct look *snapshot, uint32_t primary,
+			      uint32_t i, struct doctor_findings *findings);
 
 /* Returns the first row of that place whose order is above `after` and which
  * `vouch status` shows, with the nodes that it is about. Otherwise NULL. */
