@@ -56,6 +56,9 @@ struct site_run {
 	int lock;
 	struct vouch_site_notice seal; /* of vouch site take */
 	struct impact impact;	       /* of a move or a seal */
+	struct vouch_loss loss;	       /* of vouch site lost, as the next two */
+	struct vouch_site_branch branch;
+	int asking_lock;
 	struct vouch_error error;
 };
 

@@ -63,7 +63,7 @@ enum vouch_error_code vouch__site(struct vouch_call *call, const char *name,
 	it->call = call;
 	it->config = &call->config;
 	it->argument = argument;
-	it->lock = -1;
+	it->lock = it->asking_lock = -1;
 	it->steps = (struct vouch_steps){ .call = call,
 					  .impact = &it->impact,
 					  .error = &it->error };

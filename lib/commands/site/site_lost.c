@@ -184,17 +184,9 @@ static void loss_fill(struct site_run *it, struct vouch_loss *loss)
 		loss->complete_ms = (uint64_t)times.committed_ms;
 }
 
-struct confirmation {
-	struct site_run *run;
-	struct vouch_loss loss;
-	struct vouch_site_branch branch;
-	int lock;
-};
-
 static void case_show(void *state, FILE *out)
 {
-	struct site_run *it = ((struct confirmation *)state)->run;
-	const struct vouch_loss *loss = &((struct confirmation *)state)->loss;
+	const struct site_run *it = state;
 	const struct site_view *view = &it->view;
 	const char *other = view->sites.other;
 	struct vouch_summary words = { .count = 0 };
@@ -221,7 +213,7 @@ static void case_show(void *state, FILE *out)
 			"only site %s has will be lost.",
 			other, other);
 	else if (site_follows(view))
-		site_known_describe(view, loss->complete_ms, &words);
+		site_known_describe(view, it->loss.complete_ms, &words);
 	else
 		vouch__summary_say(
 			&words, "",
@@ -265,20 +257,19 @@ static enum vouch_error_code recheck(struct site_run *it,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code confirmation_apply(struct site_run *it,
-						struct vouch_loss *loss,
-						struct vouch_site_branch branch)
+static enum vouch_error_code confirmation_apply(struct site_run *it)
 {
+	struct vouch_loss *loss = &it->loss;
 	char text[2 * VOUCH_TEXT_SIZE];
 
 	VOUCH_TRY(vouch__record_announce(&it->context, it->call->progress,
 					 &it->error));
 	VOUCH_TRY(recheck(it, loss));
-	branch.id = strtoull(loss->id, NULL, 16) & VOUCH_SITE_ID_MASK;
-	VOUCH_TRY(claim(it, &branch, 0));
+	it->branch.id = strtoull(loss->id, NULL, 16) & VOUCH_SITE_ID_MASK;
+	VOUCH_TRY(claim(it, &it->branch, 0));
 	VOUCH_TRY(vouch__loss_record(&it->context, loss, site_soon(),
 				     &it->error));
-	VOUCH_TRY(claim(it, &branch, 1));
+	VOUCH_TRY(claim(it, &it->branch, 1));
 	vouch__call_changed(it->call, "The accepted data loss is recorded.");
 	VOUCH_PRINT(text, "P6-A1a: %s confirms the loss of %s: %s",
 		    loss->signed_by, loss->lost, loss->reason);
@@ -287,12 +278,12 @@ static enum vouch_error_code confirmation_apply(struct site_run *it,
 						    : site_arrive(it);
 }
 
-static enum vouch_error_code question_end(struct confirmation *asked,
+static enum vouch_error_code question_end(struct site_run *it,
 					  enum vouch_error_code code)
 {
-	site_intent_end(asked->run, &asked->lock);
-	site_unlock(asked->run);
-	site_tend_aside(asked->run->call);
+	site_intent_end(it, &it->asking_lock);
+	site_unlock(it);
+	site_tend_aside(it->call);
 	return code;
 }
 
@@ -317,30 +308,21 @@ static enum vouch_error_code own_loss_ask(struct site_run *it)
 
 static enum vouch_error_code operator_ask(void *state)
 {
-	struct confirmation *asked = state;
-	struct site_run *it = asked->run;
+	struct site_run *it = state;
 	enum vouch_error_code code;
 
 	VOUCH_TRY(own_loss_ask(it));
-	code = site_intent_begin(it, &asked->lock);
-	asked->branch = it->view.facts.confirmed;
+	code = site_intent_begin(it, &it->asking_lock);
+	it->branch = it->view.facts.confirmed;
 	if (code == VOUCH_OK)
 		code = loss_person_sign(it->call, "site", it->view.sites.other,
-					&asked->loss, &it->error);
-	return code == VOUCH_OK ? code : question_end(asked, code);
+					&it->loss, &it->error);
+	return code == VOUCH_OK ? code : question_end(it, code);
 }
 
 static enum vouch_error_code loss_claim(void *state)
 {
-	struct confirmation *asked = state;
-
-	return question_end(asked, confirmation_apply(asked->run, &asked->loss,
-						      asked->branch));
-}
-
-static enum vouch_error_code primary_await(void *state)
-{
-	return site_primary_await(((struct confirmation *)state)->run);
+	return question_end(state, confirmation_apply(state));
 }
 
 static const struct vouch_procedure lost_procedure = {
@@ -352,7 +334,7 @@ static const struct vouch_procedure lost_procedure = {
 			  .text = "record the data loss, and make this site "
 				  "the primary site" },
 			{ .name = "primary",
-			  .run = primary_await,
+			  .run = site_primary_await,
 			  .text = "wait until a node is the primary",
 			  .only_waits = 1 },
 			{ 0 },
@@ -386,7 +368,6 @@ static int is_needless(const struct vouch_sites_facts *facts)
 enum vouch_error_code site_lost(struct site_run *it)
 {
 	struct vouch_summary *done = &it->call->summary;
-	struct confirmation asked = { .run = it, .lock = -1 };
 	const char *name = it->argument;
 	enum vouch_error_code code;
 
@@ -408,11 +389,11 @@ enum vouch_error_code site_lost(struct site_run *it)
 	}
 	VOUCH_TRY(echoes_await(it, 0));
 	VOUCH_TRY(preview(it));
-	loss_fill(it, &asked.loss);
+	loss_fill(it, &it->loss);
 	if (site_own_primary(&it->view) >= it->view.own_count)
 		impact_warn_of_statistics(&it->impact, it->config, NULL);
 	it->steps.is_always_shown = 1;
-	code = vouch__steps_run(&it->steps, &lost_procedure, &asked);
+	code = vouch__steps_run(&it->steps, &lost_procedure, it);
 	if (code == VOUCH_OK && !it->call->dry_run)
 		vouch__summary_say(done, "",
 				   "When site %s returns, it promotes no node, "
