@@ -31,11 +31,10 @@ static const char help[] =
 
 static int complain(const char *what)
 {
-	struct vouch_error harmless = { 0 };
+	const char *text = VOUCH_HARMLESS(what);
 
-	(void)vouch__error_set(&harmless, VOUCH_OK, "%s", what);
-	(void)fprintf(stderr, "vouch-alert: %s\n", harmless.text);
-	vouch__log(LOG_WARNING, "%s", harmless.text);
+	(void)fprintf(stderr, "vouch-alert: %s\n", text);
+	vouch__log(LOG_WARNING, "%s", text);
 	return FAILED;
 }
 

@@ -168,17 +168,6 @@ static enum vouch_error_code filter_read(const struct cli *cli,
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code about_check(const struct cli *cli,
-					 struct vouch_error *error)
-{
-	if (!cli->about || vouch__config_member(&cli->call.config, cli->about))
-		return VOUCH_OK;
-	return vouch__error_set(error, VOUCH_E_ARGUMENT,
-				"'%s' is not a member of %s. To list the "
-				"members, run: vouch status",
-				cli->about, cli->call.config.name);
-}
-
 /* Without a filter what the newest summary carries is enough. */
 static enum vouch_error_code listing_fill(struct listing *listing,
 					  struct vouch_journal *journal,
@@ -305,9 +294,13 @@ enum cli_status cmd_history(struct cli *cli, int argc, char **argv)
 			&error) != VOUCH_OK)
 		return cli_fail(cli, &error);
 	CLI_TRY(cli_configure(cli));
-	if (about_check(cli, &error) != VOUCH_OK)
-		return cli_fail(cli, &error);
-	return history_show(cli, &listing);
+	if (!cli->about || vouch__config_member(&cli->call.config, cli->about))
+		return history_show(cli, &listing);
+	(void)vouch__error_set(&error, VOUCH_E_ARGUMENT,
+			       "'%s' is not a member of %s. To list the "
+			       "members, run: vouch status",
+			       cli->about, cli->call.config.name);
+	return cli_fail(cli, &error);
 }
 
 enum { TIME_SIZE = 32, DAY_LENGTH = 11 };

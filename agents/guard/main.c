@@ -392,21 +392,18 @@ static enum ocf_exitcode action_run(const char *action)
 	VOUCH_LOCAL(struct agent, agent);
 	struct vouch_error error = { 0 };
 	int only_here = 0;
-	size_t i;
 
-	for (i = 0; i < VOUCH_COUNT(actions); i++) {
-		if (strcmp(actions[i].name, action) == 0)
-			break;
+	VOUCH_EACH (row, actions, VOUCH_COUNT(actions)) {
+		if (strcmp(row->name, action) != 0)
+			continue;
+		if (agent_load(agent, action, &only_here, &error) != VOUCH_OK)
+			return agent_parameters_refuse(only_here, action,
+						       &error);
+		agent_complete(agent, action);
+		return row->run(agent);
 	}
-	if (i == VOUCH_COUNT(actions)) {
-		(void)fprintf(stderr, "guard: unknown action '%.40s'\n",
-			      action);
-		return PCMK_OCF_UNIMPLEMENT_FEATURE;
-	}
-	if (agent_load(agent, action, &only_here, &error) != VOUCH_OK)
-		return agent_parameters_refuse(only_here, action, &error);
-	agent_complete(agent, action);
-	return actions[i].run(agent);
+	(void)fprintf(stderr, "guard: unknown action '%.40s'\n", action);
+	return PCMK_OCF_UNIMPLEMENT_FEATURE;
 }
 
 static enum ocf_exitcode metadata_run(void)

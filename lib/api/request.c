@@ -35,41 +35,33 @@ static int visit(void *context, uint64_t sequence, struct json_object *record)
 	return json_object_array_length(search->found) > 0;
 }
 
-static void append_reversed(struct json_object *to, struct json_object *from)
-{
-	for (size_t i = json_object_array_length(from); i > 0; i--)
-		(void)json_object_array_add(
-			to, json_object_get(
-				    json_object_array_get_idx(from, i - 1)));
-}
-
 void vouch__attempt_steps_add(const struct vouch_call *call,
 			      struct vouch_story *story)
 {
 	const char *const *types =
 		VOUCH_LIST(VOUCH_RECORD_TRANSITION, VOUCH_RECORD_OUTCOME);
+	VOUCH_OWNED_JSON(found) = json_object_new_array();
+	VOUCH_OWNED_JSON(records) = json_object_new_array();
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 	struct search search = { vouch__json_text(story->verdict, "request"),
-				 json_object_new_array() };
-	struct json_object *records = json_object_new_array();
-	struct vouch_journal *journal = NULL;
+				 found };
 	struct vouch_error error = { 0 };
 
 	/* A document that was read without a configuration has no journal. */
-	if (records && search.found && call->config.state_dir[0] != '\0' &&
-	    vouch__journal_open(&call->config, 0, &journal, NULL) == VOUCH_OK) {
-		if (vouch__journal_visit_run(journal, types, search.id, visit,
-					     &search, &error) != VOUCH_OK)
-			vouch__call_warn(call,
-					 "steps of this attempt may be missing "
-					 "(P6-O2): %s",
-					 error.text);
-		append_reversed(records, search.found);
-		vouch__journal_close(journal);
-	}
-	if (records)
-		vouch__story_attempt_read(story, records);
-	json_object_put(search.found);
-	json_object_put(records);
+	if (!records || !found || call->config.state_dir[0] == '\0' ||
+	    vouch__journal_open(&call->config, 0, &journal, NULL) != VOUCH_OK)
+		return;
+	if (vouch__journal_visit_run(journal, types, search.id, visit, &search,
+				     &error) != VOUCH_OK)
+		vouch__call_warn(
+			call,
+			"steps of this attempt may be missing (P6-O2): %s",
+			error.text);
+	for (size_t i = json_object_array_length(found); i > 0; i--)
+		(void)json_object_array_add(
+			records, json_object_get(json_object_array_get_idx(
+					 found, i - 1)));
+	vouch__story_attempt_read(story, records);
 }
 
 /* Evidence that cannot be read takes no step away. */

@@ -2,8 +2,6 @@
 /* The options and the channels of a call. */
 #include "call/call.h"
 
-#include <json-c/json.h>
-
 #include "common/config.h"
 #include "common/json.h"
 

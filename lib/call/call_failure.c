@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Describes a call that failed: the state of the database, what happened, and
  * which command to run. People get sentences, and programs get JSON. */
-#include <json-c/json.h>
 
 #include "call/call.h"
 #include "common/json.h"

@@ -3,8 +3,6 @@
  * that destroy data, and finds the differences that the plan did not name. */
 #include "commands/impact.h"
 
-#include <json-c/json.h>
-
 #include "common/json.h"
 #include "engines/engine_admin.h"
 

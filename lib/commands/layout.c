@@ -5,7 +5,6 @@
 #include "commands/layout.h"
 
 #include <fnmatch.h>
-#include <json-c/json.h>
 
 #include "common/file_system.h"
 #include "common/json.h"

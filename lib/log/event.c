@@ -2,7 +2,6 @@
 #include "log/log.h"
 
 #include <fcntl.h>
-#include <json-c/json.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 

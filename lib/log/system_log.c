@@ -107,17 +107,14 @@ static int syslog_is_read(void)
 {
 	const struct sockaddr_un address = { .sun_family = AF_UNIX,
 					     .sun_path = "/dev/log" };
-	struct pollfd wait = { .events = POLLOUT };
-	int ready;
+	VOUCH_OWNED_FD(fd) =
+		socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	struct pollfd wait = { .fd = fd, .events = POLLOUT };
 
-	wait.fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (wait.fd < 0)
-		return 0;
-	ready = connect(wait.fd, (const struct sockaddr *)&address,
-			sizeof(address)) == 0 &&
-		poll(&wait, 1, 0) == 1 && (wait.revents & POLLOUT) != 0;
-	(void)close(wait.fd);
-	return ready;
+	return fd >= 0 &&
+	       connect(fd, (const struct sockaddr *)&address,
+		       sizeof(address)) == 0 &&
+	       poll(&wait, 1, 0) == 1 && (wait.revents & POLLOUT) != 0;
 }
 
 static void log_lock(void)

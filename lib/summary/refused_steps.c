@@ -156,23 +156,16 @@ vouch__refused_without(const struct vouch_refused *refused, uint8_t node)
 	return found;
 }
 
-/* Would the kernel permit it after these changes? 0 also when out of memory. */
+/* Would the kernel permit it after these changes? */
 static int refused_permits(const struct vouch_refused *refused,
 			   const struct vouch_change *changes, uint32_t count)
 {
-	struct vouch_evidence *changed = malloc(sizeof(*changed));
-	struct vouch_verdict *verdict = malloc(sizeof(*verdict));
-	int permits = 0;
+	VOUCH_LOCAL(struct vouch_evidence, changed);
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
 
-	if (changed && verdict) {
-		vouch__changes_apply(refused->evidence, changes, count,
-				     changed);
-		vouch__decide(changed, verdict);
-		permits = verdict->permitted == 1;
-	}
-	free(changed);
-	free(verdict);
-	return permits;
+	vouch__changes_apply(refused->evidence, changes, count, changed);
+	vouch__decide(changed, verdict);
+	return verdict->permitted == 1;
 }
 
 /* Returns the node that was promoted last, according to the records. */

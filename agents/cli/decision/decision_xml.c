@@ -44,24 +44,19 @@ static void number_add(struct xml *xml, xmlNode *node, const char *name,
 }
 
 /* The verdict's own words for them are the attributes' names. */
-static void field_add(struct xml *xml, xmlNode *node, struct json_object *json,
-		      const char *key)
-{
-	struct json_object *value;
-
-	if (json_object_object_get_ex(json, key, &value) &&
-	    json_object_is_type(value, json_type_int))
-		number_add(xml, node, key,
-			   (uint64_t)json_object_get_int64(value));
-	else
-		text_add(xml, node, key, vouch__json_text(json, key));
-}
-
 static void fields_add(struct xml *xml, xmlNode *node, struct json_object *json,
 		       const char *const *keys)
 {
-	for (; *keys; keys++)
-		field_add(xml, node, json, *keys);
+	for (; *keys; keys++) {
+		struct json_object *value = json_object_object_get(json, *keys);
+
+		if (json_object_is_type(value, json_type_int))
+			number_add(xml, node, *keys,
+				   (uint64_t)json_object_get_int64(value));
+		else
+			text_add(xml, node, *keys,
+				 vouch__json_text(json, *keys));
+	}
 }
 
 static void finding_add(struct xml *xml, xmlNode *parent,

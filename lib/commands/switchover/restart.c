@@ -20,6 +20,7 @@
 #include "commands/steps.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
+#include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
 #include "summary/phrases.h"
 
@@ -426,12 +427,10 @@ static enum vouch_error_code start_check(struct restart *it, uint32_t i)
 						   it->wait.deadline, published,
 						   VOUCH_IGNORED) != VOUCH_OK)
 		published->count = 0;
-	for (uint32_t j = 0; j < published->count; j++) {
-		vouch__down_parse(published->by[j].text, &down);
-		if (strcmp(published->by[j].node, name_of(it, i)) == 0 &&
-		    down.condition == VOUCH_PRESENT)
-			return down_report(it, i, &down);
-	}
+	vouch__down_parse(vouch__published_by(published, name_of(it, i)),
+			  &down);
+	if (down.condition == VOUCH_PRESENT)
+		return down_report(it, i, &down);
 	if (member_node(&it->context, it->wait.deadline, name_of(it, i), &node,
 			&it->error) == VOUCH_OK &&
 	    node.operations.last == VOUCH_OP_START &&
