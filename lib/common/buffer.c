@@ -159,16 +159,11 @@ int vouch__text_number(const char *text, uint64_t maximum, uint64_t *value)
 
 	if (!text || !*text)
 		return 0;
-	for (; *text; text++) {
-		uint64_t digit;
-
-		if (*text < '0' || *text > '9')
+	for (; *text; text++)
+		if (*text < '0' || *text > '9' ||
+		    __builtin_mul_overflow(number, 10, &number) ||
+		    __builtin_add_overflow(number, *text - '0', &number))
 			return 0;
-		digit = (uint64_t)(*text - '0');
-		if (number > (UINT64_MAX - digit) / 10)
-			return 0;
-		number = number * 10 + digit;
-	}
 	if (number > maximum)
 		return 0;
 	*value = number;
@@ -237,29 +232,16 @@ void vouch__text_write(FILE *out, const char *text)
 	}
 }
 
-static const char *entity_of(char letter)
-{
-	switch (letter) {
-	case '&':
-		return "&amp;";
-	case '<':
-		return "&lt;";
-	case '>':
-		return "&gt;";
-	case '"':
-		return "&quot;";
-	case '\'':
-		return "&#39;";
-	default:
-		return NULL;
-	}
-}
+static const char *const entities[UCHAR_MAX + 1] = {
+	['&'] = "&amp;",  ['<'] = "&lt;",   ['>'] = "&gt;",
+	['"'] = "&quot;", ['\''] = "&#39;",
+};
 
 void vouch__html_write(FILE *out, const char *text)
 {
 	while (*text != '\0') {
 		size_t unsafe = vouch__unsafe_length(text);
-		const char *entity = entity_of(*text);
+		const char *entity = entities[(unsigned char)*text];
 
 		if (entity)
 			(void)fputs(entity, out);

@@ -20,18 +20,17 @@ enum value_type {
 	VALUE_NAME,
 	VALUE_PATH,
 	VALUE_MEMBERS,
-	VALUE_K,
-	VALUE_AGENTS,
-	VALUE_CASCADE,
+	VALUE_LIST,
 	VALUE_CHOICE,
-	VALUE_ADDRESSES,
-	VALUE_COMMIT_TIMEOUT,
-	VALUE_TIME,
-	VALUE_SIZE,
-	VALUE_SSLMODE,
-	VALUE_COMMAND,
-	VALUE_RATE,
+	VALUE_OTHER,
 };
+
+typedef enum vouch_error_code value_parser(struct vouch_config *config,
+					   const char *value,
+					   struct vouch_error *error);
+static value_parser addresses_parse, agents_parse, cascade_parse, command_parse,
+	commit_timeout_parse, k_parse, rate_parse, size_parse, sslmode_parse,
+	time_parse;
 
 /* A parameter with two values stores one of two numbers in an int or enum. */
 struct choice {
@@ -42,6 +41,7 @@ struct choice {
 static const struct key {
 	const char *name;
 	enum value_type type;
+	value_parser *parse;
 	size_t offset;
 	size_t size;
 	struct choice choices[2];
@@ -68,32 +68,32 @@ static const struct key {
 	PATH(passfile),
 	PATH(report_program),
 	PATH(state_dir),
-	{ "members", .type = VALUE_MEMBERS },
-	{ "k", .type = VALUE_K },
+	{ "members", VALUE_MEMBERS, .parse = vouch__config_members_set },
+	{ "k", VALUE_OTHER, .parse = k_parse },
 	{ "authorization",
 	  CHOICE(authorization, "pacemaker", VOUCH_AUTHORIZATION_PACEMAKER,
 		 "operator", VOUCH_AUTHORIZATION_OPERATOR) },
 	{ "watchdog", ACCEPTED(watchdog_accepted) },
 	{ "text_order", ACCEPTED(text_order_accepted) },
-	{ "power_fencing", .type = VALUE_AGENTS },
-	{ "cascade", .type = VALUE_CASCADE },
+	{ "power_fencing", VALUE_LIST, .parse = agents_parse },
+	{ "cascade", VALUE_LIST, .parse = cascade_parse },
 	{ "after_veto", SWITCH(retry_after_veto, "wait", "retry") },
 	{ "without_standby", SWITCH(continues_alone, "wait", "continue") },
-	{ "ping_addresses", .type = VALUE_ADDRESSES },
+	{ "ping_addresses", VALUE_OTHER, .parse = addresses_parse },
 	{ "absent_standby", SWITCH(revokes_absent, "keep", "revoke") },
 	{ "unreachable_primary",
 	  SWITCH(yields_when_unreachable, "wait", "switchover") },
-	{ "commit_timeout", .type = VALUE_COMMIT_TIMEOUT },
+	{ "commit_timeout", VALUE_OTHER, .parse = commit_timeout_parse },
 	{ "rejoin", SWITCH(rejoins_itself, "manual", "automatic") },
-	{ "clone_command", .type = VALUE_COMMAND },
+	{ "clone_command", VALUE_OTHER, .parse = command_parse },
 	{ "clone_from", SWITCH(clones_from_standby, "primary", "standby") },
-	{ "clone_max_rate", .type = VALUE_RATE },
+	{ "clone_max_rate", VALUE_OTHER, .parse = rate_parse },
 	{ "server_module", SWITCH(loads_module, "off", "on") },
 	{ "asynchronous_writers",
 	  SWITCH(forces_synchronous_commit, "allow", "wait") },
-	{ "probe_timeout", .type = VALUE_TIME },
-	{ "slot_keep", .type = VALUE_SIZE },
-	{ "sslmode", .type = VALUE_SSLMODE },
+	{ "probe_timeout", VALUE_OTHER, .parse = time_parse },
+	{ "slot_keep", VALUE_OTHER, .parse = size_parse },
+	{ "sslmode", VALUE_OTHER, .parse = sslmode_parse },
 	TLS_PATH(sslrootcert),
 	TLS_PATH(sslcert),
 	TLS_PATH(sslkey),
@@ -151,12 +151,9 @@ static enum vouch_error_code sslmode_parse(struct vouch_config *config,
 					   const char *value,
 					   struct vouch_error *error)
 {
-	static const char *const modes[] = { "disable",	  "allow",
-					     "prefer",	  "require",
-					     "verify-ca", "verify-full",
-					     NULL };
-
-	if (!vouch__is_one_of(value, modes))
+	if (!vouch__is_one_of(value, VOUCH_LIST("disable", "allow", "prefer",
+						"require", "verify-ca",
+						"verify-full")))
 		return bad(error, "sslmode",
 			   "must be verify-full, verify-ca, require, "
 			   "prefer, allow or disable");
@@ -445,47 +442,26 @@ static enum vouch_error_code choice_parse(struct vouch_config *config,
 				key->choices[0].word, key->choices[1].word);
 }
 
-static enum vouch_error_code words_parse(struct vouch_config *config,
-					 const struct key *key, const char *value,
-					 struct vouch_error *error)
+static enum vouch_error_code k_parse(struct vouch_config *config,
+				     const char *value,
+				     struct vouch_error *error)
 {
 	long number;
 
-	switch (key->type) {
-	case VALUE_K:
-		if (!number_parse(value, 0, VOUCH_NODES_MAX, &number))
-			return bad(error, "k", "must be a whole number below "
-					       "the number of members");
-		config->k = (int)number;
-		return VOUCH_OK;
-	case VALUE_CHOICE:
-		return choice_parse(config, key, value, error);
-	case VALUE_AGENTS:
-		return agents_parse(config, value, error);
-	case VALUE_CASCADE:
-		return vouch__cascade_parse(value, config->cascade,
-					    sizeof(config->cascade), error);
-	case VALUE_ADDRESSES:
-		return addresses_parse(config, value, error);
-	case VALUE_COMMIT_TIMEOUT:
-		return commit_timeout_parse(config, value, error);
-	case VALUE_TIME:
-		return time_parse(config, value, error);
-	case VALUE_SIZE:
-		return size_parse(config, value, error);
-	case VALUE_SSLMODE:
-		return sslmode_parse(config, value, error);
-	case VALUE_COMMAND:
-		return command_parse(config, value, error);
-	case VALUE_RATE:
-		return rate_parse(config, value, error);
-	case VALUE_MEMBERS:
-		return vouch__config_members_set(config, value, error);
-	case VALUE_NAME:
-	case VALUE_PATH:
-	default:
-		return bad(error, key->name, "has an unknown type");
-	}
+	if (!number_parse(value, 0, VOUCH_NODES_MAX, &number))
+		return bad(
+			error, "k",
+			"must be a whole number below the number of members");
+	config->k = (int)number;
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code cascade_parse(struct vouch_config *config,
+					   const char *value,
+					   struct vouch_error *error)
+{
+	return vouch__cascade_parse(value, config->cascade,
+				    sizeof(config->cascade), error);
 }
 
 static int may_be_empty(const char *name)
@@ -552,7 +528,9 @@ static enum vouch_error_code key_set(struct vouch_config *config,
 		(void)snprintf(at, key->size, "%s", value);
 		return VOUCH_OK;
 	}
-	return words_parse(config, key, value, error);
+	return key->type == VALUE_CHOICE
+		       ? choice_parse(config, key, value, error)
+		       : key->parse(config, value, error);
 }
 
 static const struct key *key_find(const char *name)
@@ -710,8 +688,7 @@ static enum vouch_error_code value_set(struct vouch_config *config,
 {
 	const char *side = blank_side(value);
 
-	if (!side || key->type == VALUE_MEMBERS || key->type == VALUE_AGENTS ||
-	    key->type == VALUE_CASCADE ||
+	if (!side || key->type == VALUE_MEMBERS || key->type == VALUE_LIST ||
 	    (key->type == VALUE_PATH && value[0] == '/' && is_there(value)))
 		return key_set(config, key, value, error);
 	return vouch__error_set(error, VOUCH_E_CONFIG,

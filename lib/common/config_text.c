@@ -329,18 +329,11 @@ static int is_one_of(const char *text, const char *const *words)
 
 enum vouch_answer vouch__text_answer(const char *text)
 {
-	static const char *const yes[] = {
-		"true", "on", "yes", "y", "1", NULL
-	};
-	static const char *const no[] = {
-		"false", "off", "no", "n", "0", NULL
-	};
-
-	if (!text)
-		return VOUCH_UNKNOWN;
-	if (is_one_of(text, yes))
+	if (text && is_one_of(text, VOUCH_LIST("true", "on", "yes", "y", "1")))
 		return VOUCH_YES;
-	return is_one_of(text, no) ? VOUCH_NO : VOUCH_UNKNOWN;
+	if (text && is_one_of(text, VOUCH_LIST("false", "off", "no", "n", "0")))
+		return VOUCH_NO;
+	return VOUCH_UNKNOWN;
 }
 
 /* --- lists of parameters -------------------------------------------------- */

@@ -8,14 +8,19 @@
 #include <stdio.h>
 #include <time.h>
 
-/* A clock that cannot be read makes every deadline a passed one. */
-static int64_t now_ms(void)
+static int64_t clock_read_ms(clockid_t clock, int64_t otherwise)
 {
 	struct timespec now;
 
-	if (clock_gettime(CLOCK_MONOTONIC, &now) != 0)
-		return INT64_MAX;
+	if (clock_gettime(clock, &now) != 0)
+		return otherwise;
 	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* A clock that cannot be read makes every deadline a passed one. */
+static int64_t now_ms(void)
+{
+	return clock_read_ms(CLOCK_MONOTONIC, INT64_MAX);
 }
 
 struct vouch_deadline vouch__deadline_in(int64_t timeout_ms)
@@ -81,18 +86,10 @@ void vouch__clock_utc(char text[VOUCH_CLOCK_SIZE])
 
 int64_t vouch__clock_ms(void)
 {
-	struct timespec now;
-
-	if (clock_gettime(CLOCK_REALTIME, &now) != 0)
-		return 0;
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+	return clock_read_ms(CLOCK_REALTIME, 0);
 }
 
 uint64_t vouch__clock_steady_ms(void)
 {
-	struct timespec now;
-
-	if (clock_gettime(CLOCK_MONOTONIC, &now) != 0)
-		return 0;
-	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+	return (uint64_t)clock_read_ms(CLOCK_MONOTONIC, 0);
 }

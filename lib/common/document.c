@@ -89,48 +89,28 @@ int vouch__text_is_utf8(const char *text)
 /* Four hexadecimal digits; -1 when they are none. */
 static int32_t hex_read(struct reader *reader)
 {
-	int32_t value = 0;
+	char digits[5] = "";
 
 	if (reader->end - reader->at < 4)
 		return -1;
-	for (int i = 0; i < 4; i++) {
-		char c = *reader->at++;
-
-		if (c >= '0' && c <= '9')
-			value = value * 16 + (c - '0');
-		else if (c >= 'a' && c <= 'f')
-			value = value * 16 + (c - 'a' + 10);
-		else if (c >= 'A' && c <= 'F')
-			value = value * 16 + (c - 'A' + 10);
-		else
-			return -1;
-	}
-	return value;
+	memcpy(digits, reader->at, 4);
+	reader->at += 4;
+	if (strspn(digits, "0123456789abcdefABCDEF") != 4)
+		return -1;
+	return (int32_t)strtol(digits, NULL, 16);
 }
 
 static void character_append(struct reader *reader, uint32_t character)
 {
+	static const uint32_t lead[] = { 0, 0xc0, 0xe0, 0xf0 };
+	int rest = (character >= 0x80) + (character >= 0x800) +
+		   (character >= 0x10000);
 	char *to = reader->string + reader->length;
 
-	if (character < 0x80) {
-		to[0] = (char)character;
-		reader->length += 1;
-	} else if (character < 0x800) {
-		to[0] = (char)(0xc0 | character >> 6);
-		to[1] = (char)(0x80 | (character & 0x3f));
-		reader->length += 2;
-	} else if (character < 0x10000) {
-		to[0] = (char)(0xe0 | character >> 12);
-		to[1] = (char)(0x80 | (character >> 6 & 0x3f));
-		to[2] = (char)(0x80 | (character & 0x3f));
-		reader->length += 3;
-	} else {
-		to[0] = (char)(0xf0 | character >> 18);
-		to[1] = (char)(0x80 | (character >> 12 & 0x3f));
-		to[2] = (char)(0x80 | (character >> 6 & 0x3f));
-		to[3] = (char)(0x80 | (character & 0x3f));
-		reader->length += 4;
-	}
+	reader->length += (size_t)rest + 1;
+	*to++ = (char)(lead[rest] | character >> 6 * rest);
+	while (rest-- > 0)
+		*to++ = (char)(0x80 | (character >> 6 * rest & 0x3f));
 }
 
 /* What follows "\u": one character, or the two halves of one. */
@@ -329,14 +309,9 @@ static enum vouch_error_code word_read(struct reader *reader,
 /* With so many fields an object of json-c's grows before it takes another one. */
 static int is_full(struct json_object *object)
 {
-	static const int counts[] = { 11, 22, 43, 85 };
 	int count = json_object_object_length(object);
 
-	for (size_t i = 0; i < VOUCH_COUNT(counts); i++) {
-		if (count == counts[i])
-			return 1;
-	}
-	return 0;
+	return count == 11 || count == 22 || count == 43 || count == 85;
 }
 
 /* Where there is no memory to grow, json-c loses its copy of the field's name. So a

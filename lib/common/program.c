@@ -166,11 +166,8 @@ _Noreturn static void become(const struct vouch_program *program, int report,
 static int report_read(int fd, int unreadable)
 {
 	int failure = 0;
-	ssize_t got;
-
-	do {
-		got = read(fd, &failure, sizeof(failure));
-	} while (got < 0 && errno == EINTR);
+	const ssize_t got =
+		TEMP_FAILURE_RETRY(read(fd, &failure, sizeof(failure)));
 	if (got == 0)
 		return 0;
 	return got == (ssize_t)sizeof(failure) && failure != 0 ? failure
@@ -280,26 +277,22 @@ int vouch__program_end(pid_t child, struct vouch_deadline deadline)
 int vouch__program_has_ended(pid_t child)
 {
 	const pid_t ended = waitpid(child, NULL, WNOHANG);
-	struct pollfd end = { .events = POLLIN };
-	int has_ended;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (ended >= 0 || errno != ECHILD)
 		return ended == child;
 	/* kill() still finds an orphan that nobody has reaped. */
-	end.fd = (int)syscall(SYS_pidfd_open, child, 0);
-	if (end.fd < 0)
+	fd = (int)syscall(SYS_pidfd_open, child, 0);
+	if (fd < 0)
 		return kill(child, 0) != 0;
-	has_ended = poll(&end, 1, 0) > 0;
-	(void)close(end.fd);
-	return has_ended;
+	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 0) > 0;
 }
 
 int vouch__program_await(pid_t child)
 {
 	int status = -1;
 
-	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
-		;
+	(void)TEMP_FAILURE_RETRY(waitpid(child, &status, 0));
 	return status;
 }
 

@@ -289,17 +289,6 @@ static const char *text_of(const struct vouch_codec *codec,
 								   : text;
 }
 
-static int id_get(const char *text, uint64_t *value)
-{
-	char *end;
-
-	if (strlen(text) >= 24 || text[0] < '0' || text[0] > '9')
-		return 0;
-	errno = 0;
-	*value = strtoull(text, &end, 10);
-	return errno == 0 && *end == '\0';
-}
-
 static int lsn_get(const char *text, uint64_t *value)
 {
 	static const char digits[] = "0123456789ABCDEF";
@@ -357,7 +346,8 @@ static int scalar_get(const struct vouch_codec *codec,
 		return number->is_known =
 			       number_get(json, UINT64_MAX - 1, &number->value);
 	case VOUCH_FIELD_ID:
-		return text && id_get(text, at);
+		return text && strlen(text) < 24 &&
+		       vouch__text_number(text, UINT64_MAX, at);
 	case VOUCH_FIELD_LSN:
 		return text && lsn_get(text, at);
 	case VOUCH_FIELD_NAME:

@@ -16,13 +16,6 @@ int vouch__path_access(const char *path, int wanted)
 	return faccessat(AT_FDCWD, path, wanted, AT_EACCESS) == 0 ? 0 : errno;
 }
 
-mode_t vouch__path_mode(const char *path)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 ? status.st_mode : 0;
-}
-
 mode_t vouch__link_mode(const char *path)
 {
 	struct stat status;

@@ -12,9 +12,8 @@
 int vouch__path_find(const char *path);
 /* Succeeds if the effective user has that access, such as R_OK. */
 int vouch__path_access(const char *path, int wanted);
-/* Both return the type and permissions, or 0 after any error. The second does
- * not follow a symbolic link. */
-mode_t vouch__path_mode(const char *path);
+/* Returns the type and permissions, or 0 after any error. It does not follow a
+ * symbolic link. */
 mode_t vouch__link_mode(const char *path);
 int vouch__path_real(const char *path, char real[PATH_MAX]);
 
