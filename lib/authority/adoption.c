@@ -104,11 +104,10 @@ enum vouch_error_code vouch__adoption_check(struct vouch_context *context,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
 {
-	struct adoption *it = adoption_ask(context, deadline, error);
-	const enum vouch_error_code code = it ? VOUCH_OK : error->code;
+	VOUCH_OWNED(struct adoption, it) =
+		adoption_ask(context, deadline, error);
 
-	free(it);
-	return code;
+	return it ? VOUCH_OK : error->code;
 }
 
 /* --- an interrupted adoption ---------------------------------------------- */
@@ -288,31 +287,24 @@ enum vouch_error_code vouch__adopt(struct vouch_context *context,
 				   struct vouch_adopted *adopted,
 				   struct vouch_error *error)
 {
-	struct adoption *it = adoption_ask(context, deadline, error);
+	VOUCH_OWNED(struct adoption, it) =
+		adoption_ask(context, deadline, error);
 	struct vouch_permit permit;
 	struct vouch_mark mark;
-	enum vouch_error_code code;
 
 	adopted->is_begun = 0;
 	if (!it)
 		return error->code;
 	adopted->local = it->local;
-	code = context->engine->whole_observe(it->config, it->local.timeline,
-					      it->local.position,
-					      &mark.timeline, &mark.lsn, error);
-	if (code == VOUCH_OK) {
-		first_mark_limit(it, mark);
-		code = permit_get(it, &permit);
-	}
-	if (code == VOUCH_OK)
-		code = claim(it, &permit);
-	adopted->is_begun = code == VOUCH_OK;
-	if (code == VOUCH_OK && it->local.epoch == 0)
-		code = row_write(it);
-	if (code == VOUCH_OK)
-		code = vouch__record_grant(context->journal, &it->grant, error);
-	if (code == VOUCH_OK)
-		code = marker_write(it, mark);
-	free(it);
-	return code;
+	VOUCH_TRY(context->engine->whole_observe(
+		it->config, it->local.timeline, it->local.position,
+		&mark.timeline, &mark.lsn, error));
+	first_mark_limit(it, mark);
+	VOUCH_TRY(permit_get(it, &permit));
+	VOUCH_TRY(claim(it, &permit));
+	adopted->is_begun = 1;
+	if (it->local.epoch == 0)
+		VOUCH_TRY(row_write(it));
+	VOUCH_TRY(vouch__record_grant(context->journal, &it->grant, error));
+	return marker_write(it, mark);
 }

@@ -99,16 +99,14 @@ enum vouch_error_code vouch__gate_veto(const struct vouch_evidence *evidence,
 enum vouch_error_code vouch__gate_ask(const struct vouch_evidence *evidence,
 				      struct vouch_error *error)
 {
-	struct vouch_verdict *verdict = malloc(sizeof(*verdict));
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_OWNED(struct vouch_verdict, verdict) = malloc(sizeof(*verdict));
 
 	if (!verdict)
 		return VOUCH_NO_MEMORY(error);
 	vouch__decide(evidence, verdict);
 	if (verdict->permitted != 1)
-		code = vouch__gate_veto(evidence, verdict, error);
-	free(verdict);
-	return code;
+		return vouch__gate_veto(evidence, verdict, error);
+	return VOUCH_OK;
 }
 
 enum vouch_error_code vouch__gate_pass(struct vouch_context *context,
@@ -221,25 +219,20 @@ vouch__gate_repeat(struct vouch_context *context,
 		   const struct vouch_cluster_grant *grant,
 		   struct vouch_deadline deadline, struct vouch_error *error)
 {
-	struct vouch_evidence *evidence = malloc(sizeof(*evidence));
+	VOUCH_OWNED(struct vouch_evidence, evidence) =
+		malloc(sizeof(*evidence));
 	struct vouch_request request = { .origin = VOUCH_ORIGIN_PACEMAKER };
 	struct vouch_permit permit;
-	enum vouch_error_code code;
 
 	if (!evidence)
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_PRINT(request.id, "repeat-%" PRIu64, grant->epoch);
-	code = vouch__collect_records(context, &request, deadline, evidence,
-				      error);
+	VOUCH_TRY(vouch__collect_records(context, &request, deadline, evidence,
+					 error));
 	evidence->claim =
 		(struct vouch_claim){ VOUCH_KIND_REPETITION, grant->epoch };
 	/* Each monitor asks again, so a veto is not journalled. */
-	if (code == VOUCH_OK)
-		code = vouch__gate_ask(evidence, error);
-	if (code == VOUCH_OK)
-		code = vouch__gate_pass(context, evidence, &permit, error);
-	free(evidence);
-	return code == VOUCH_OK ? vouch__gate_claim(context, &permit, grant,
-						    deadline, error)
-				: code;
+	VOUCH_TRY(vouch__gate_ask(evidence, error));
+	VOUCH_TRY(vouch__gate_pass(context, evidence, &permit, error));
+	return vouch__gate_claim(context, &permit, grant, deadline, error);
 }

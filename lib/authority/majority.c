@@ -92,10 +92,8 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 
 static int is_named(const struct vouch_cluster_grant *grant, const char *name)
 {
-	for (uint32_t i = 0; i < grant->member_count; i++)
-		if (strcmp(grant->members[i], name) == 0)
-			return 1;
-	return strcmp(grant->holder, name) == 0;
+	return vouch__names_have(grant->members, grant->member_count, name) ||
+	       strcmp(grant->holder, name) == 0;
 }
 
 static int is_half_online(const struct vouch_config *config,

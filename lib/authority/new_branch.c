@@ -161,9 +161,8 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	const int pending = stage == VOUCH_BEFORE_CONVERSION
 				    ? VOUCH_RULE_BRANCH_LINEAGE
 				    : VOUCH_RULE_BRANCH_STOPPED;
-	struct vouch_verdict *verdict = malloc(sizeof(*verdict));
+	VOUCH_OWNED(struct vouch_verdict, verdict) = malloc(sizeof(*verdict));
 	const struct vouch_finding *finding;
-	enum vouch_error_code code;
 
 	if (!verdict)
 		return VOUCH_NO_MEMORY(it->error);
@@ -178,12 +177,10 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	if (!finding)
 		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
 				   UINT16_MAX);
-	code = finding ? veto_report(it, finding)
-		       : vouch__announcement_check(
-				 it->context,
-				 vouch__newest_epoch(&it->evidence), it->error);
-	free(verdict);
-	return code;
+	if (finding)
+		return veto_report(it, finding);
+	return vouch__announcement_check(
+		it->context, vouch__newest_epoch(&it->evidence), it->error);
 }
 
 struct promotion_trial {
@@ -230,8 +227,7 @@ static int may_lack_commits(const struct vouch_verdict *verdict)
 
 enum vouch_error_code vouch__branch_need_check(struct vouch_branching *it)
 {
-	struct promotion_trial *trial = malloc(sizeof(*trial));
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_OWNED(struct promotion_trial, trial) = malloc(sizeof(*trial));
 	uint8_t node;
 
 	if (!trial)
@@ -241,20 +237,19 @@ enum vouch_error_code vouch__branch_need_check(struct vouch_branching *it)
 	trial->evidence.claim.kind = VOUCH_KIND_PROMOTION;
 	node = promotable_find(trial);
 	if (node != VOUCH_NO_NODE)
-		code = vouch__error_set(
+		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
 			"%s can be promoted without data loss (P6-S1). To see "
 			"what delays its promotion, run: vouch status",
 			it->evidence.nodes[node].name);
-	else if (!may_lack_commits(&trial->verdict))
-		code = vouch__error_set(
+	if (!may_lack_commits(&trial->verdict))
+		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
 			"%s has every acknowledged commit, so no new history "
 			"is needed. To see why it is not promoted, run: vouch "
 			"check",
 			it->config->node);
-	free(trial);
-	return code;
+	return VOUCH_OK;
 }
 
 int vouch__branch_lacks_old(const struct vouch_branching *it)

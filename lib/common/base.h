@@ -102,6 +102,14 @@ void vouch__append(char *text, size_t size, const char *separator,
 #define VOUCH_LSN(lsn) (uint32_t)((lsn) >> 32), (uint32_t)(lsn)
 void vouch__lsn_text(uint64_t lsn, char *text, size_t size);
 
+/* Declares a stream that writes to the new variable `text`. Without memory, the
+ * calling function returns NULL. */
+#define VOUCH_TEXT_STREAM(out, text)                                           \
+	char *text = NULL;                                                     \
+	size_t text##_size;                                                    \
+	FILE *const out = open_memstream(&text, &text##_size);                 \
+	if (!out)                                                              \
+	return NULL
 /* Closes a stream of open_memstream(). Returns its text, which the caller
  * frees, or NULL if a part of it is missing. */
 char *vouch__stream_finish(FILE *out, char **text);
@@ -136,10 +144,11 @@ const char *vouch__harmless(struct vouch_error *buffer, const char *text);
 void *vouch__local_new(size_t size) __attribute__((malloc, returns_nonnull));
 void vouch__local_free(const void *variable);
 
-/* Declares a text from malloc() that is freed at the end of the block. */
-#define VOUCH_OWNED_TEXT(name)                                                 \
-	char *name __attribute__((cleanup(vouch__text_release)))
-void vouch__text_release(char **text);
+/* Declares a pointer from malloc() that is freed at the end of the block. */
+#define VOUCH_OWNED(type, name)                                                \
+	type *name __attribute__((cleanup(vouch__owned_free)))
+#define VOUCH_OWNED_TEXT(name) VOUCH_OWNED(char, name)
+void vouch__owned_free(const void *variable);
 
 /* Declares a file descriptor, or -1, that is closed at the end of the block. */
 #define VOUCH_OWNED_FD(name) int name __attribute__((cleanup(vouch__fd_close)))

@@ -103,9 +103,12 @@ void vouch__local_free(const void *variable)
 		(void)munmap(header, header->size);
 }
 
-void vouch__text_release(char **text)
+void vouch__owned_free(const void *variable)
 {
-	free(*text);
+	void *memory;
+
+	memcpy(&memory, variable, sizeof(memory));
+	free(memory);
 }
 
 /* --- comparing and parsing text ------------------------------------------- */
@@ -261,12 +264,8 @@ void vouch__text_show(FILE *out, const char *before, const char *text,
 
 char *vouch__text_safe(const char *text)
 {
-	char *safe = NULL;
-	size_t size;
-	FILE *out = open_memstream(&safe, &size);
+	VOUCH_TEXT_STREAM(out, safe);
 
-	if (!out)
-		return NULL;
 	vouch__text_write(out, text);
 	return vouch__stream_finish(out, &safe);
 }

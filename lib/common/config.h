@@ -216,6 +216,9 @@ vouch__terms_check(const struct vouch_config *config,
  * uses the order of the members. */
 int vouch__terms_equal(const struct vouch_terms *a,
 		       const struct vouch_terms *b);
+/* Returns true if `name` is among the first `count` names of an array. */
+int vouch__names_have(const char (*names)[VOUCH_NAME_SIZE], uint32_t count,
+		      const char *name);
 int vouch__terms_has(const struct vouch_terms *terms, const char *name);
 /* Adds a member; 0 when there is no room. */
 int vouch__terms_add(struct vouch_terms *terms, const char *name);

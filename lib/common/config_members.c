@@ -8,6 +8,15 @@
 
 /* --- member names --------------------------------------------------------- */
 
+int vouch__names_have(const char (*names)[VOUCH_NAME_SIZE], uint32_t count,
+		      const char *name)
+{
+	for (uint32_t i = 0; i < count; i++)
+		if (strcmp(names[i], name) == 0)
+			return 1;
+	return 0;
+}
+
 static int is_same_node(const char *a, const char *b)
 {
 	return strcasecmp(a, b) == 0;
@@ -138,10 +147,7 @@ vouch__config_upstream(const struct vouch_config *config, const char *member)
 
 int vouch__terms_has(const struct vouch_terms *terms, const char *name)
 {
-	for (uint32_t i = 0; i < terms->member_count; i++)
-		if (strcmp(terms->members[i], name) == 0)
-			return 1;
-	return 0;
+	return vouch__names_have(terms->members, terms->member_count, name);
 }
 
 int vouch__terms_add(struct vouch_terms *terms, const char *name)
@@ -213,11 +219,9 @@ enum vouch_error_code vouch__terms_check(const struct vouch_config *config,
 						"be its own synchronous "
 						"standby",
 						name);
-		for (uint32_t j = 0; j < i; j++)
-			if (strcmp(terms->members[j], name) == 0)
-				return vouch__error_set(error, VOUCH_E_ARGUMENT,
-							"%s is listed twice",
-							name);
+		if (vouch__names_have(terms->members, i, name))
+			return vouch__error_set(error, VOUCH_E_ARGUMENT,
+						"%s is listed twice", name);
 	}
 	if (terms->k < 0 || (uint32_t)terms->k > terms->member_count)
 		return vouch__error_set(

@@ -411,12 +411,8 @@ vouch__parameters_parse(struct vouch_parameter_list *parameters, char *text,
 char *vouch__parameters_text(const struct vouch_parameter_list *parameters,
 			     const char *first_line)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	(void)fputs(first_line, out);
 	VOUCH_EACH (it, parameters->list, parameters->count) {
 		const char *quote = strpbrk(it->value, "#',;\\") ? "\"" : "";

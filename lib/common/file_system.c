@@ -352,28 +352,32 @@ void vouch__directory_close(DIR **directory)
 	*directory = NULL;
 }
 
+DIR *vouch__directory_of(int fd)
+{
+	DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
+
+	if (!directory && fd >= 0)
+		(void)close(fd);
+	return directory;
+}
+
 static int each_entry(const char *path,
 		      int (*work)(int folder, const char *name))
 {
 	const int fd =
 		open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	DIR *folder = fd >= 0 ? fdopendir(fd) : NULL;
-	int failure = folder ? 0 : errno;
+	VOUCH_OWNED_DIRECTORY(folder) = vouch__directory_of(fd);
+	const struct dirent *entry;
 
-	while (folder && failure == 0) {
-		const struct dirent *entry;
+	if (!folder)
+		return errno;
+	for (errno = 0; (entry = readdir(folder)) != NULL; errno = 0) {
+		const int failure = work(fd, entry->d_name);
 
-		errno = 0;
-		entry = readdir(folder);
-		failure = entry ? work(fd, entry->d_name) : errno;
-		if (!entry)
-			break;
+		if (failure != 0)
+			return failure;
 	}
-	if (folder)
-		(void)closedir(folder);
-	else if (fd >= 0)
-		(void)close(fd);
-	return failure;
+	return errno;
 }
 
 static int entry_remove(int folder, const char *name)

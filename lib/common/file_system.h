@@ -91,6 +91,11 @@ DIR *vouch__directory_open(const char *path);
 /* Skips "." and "..". After NULL, errno is 0 unless the read failed. */
 const struct dirent *vouch__directory_next(DIR *directory);
 void vouch__directory_close(DIR **directory);
+/* Declares a directory stream that is closed at the end of the block. */
+#define VOUCH_OWNED_DIRECTORY(name)                                            \
+	DIR *name __attribute__((cleanup(vouch__directory_close)))
+/* Takes over a descriptor, or -1. Returns NULL and leaves errno on failure. */
+DIR *vouch__directory_of(int fd);
 
 /* Folders that hold plain files. No link in them is followed, nor one in their
  * place. Both functions return 0 or an errno. */

@@ -185,17 +185,9 @@ static int make_with_parent(const char *path)
 
 static int is_empty(int fd)
 {
-	int own = dup(fd), empty;
-	DIR *directory = own >= 0 ? fdopendir(own) : NULL;
+	VOUCH_OWNED_DIRECTORY(directory) = vouch__directory_of(dup(fd));
 
-	if (!directory) {
-		if (own >= 0)
-			(void)close(own);
-		return 0;
-	}
-	empty = !vouch__directory_next(directory);
-	(void)closedir(directory);
-	return empty;
+	return directory && !vouch__directory_next(directory);
 }
 
 /* What root has just made is handed to the database's user. Nothing else is: a

@@ -420,7 +420,7 @@ enum vouch_error_code vouch__granted_observe(struct vouch_context *context,
 					     uint32_t *count,
 					     struct vouch_error *error)
 {
-	struct vouch_granted *granted = malloc(sizeof(*granted));
+	VOUCH_OWNED(struct vouch_granted, granted) = malloc(sizeof(*granted));
 	enum vouch_error_code code;
 
 	if (!granted)
@@ -428,14 +428,12 @@ enum vouch_error_code vouch__granted_observe(struct vouch_context *context,
 	code = vouch__granted_read(context, deadline, granted, error);
 	if (code == VOUCH_OK || !context->journal)
 		code = granted->cluster;
-	if (code == VOUCH_OK && granted->from_cluster > *count)
-		code = vouch__error_set(error, VOUCH_E_LIMIT,
+	VOUCH_TRY(code);
+	if (granted->from_cluster > *count)
+		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the number of grants in the CIB "
 					"exceeds the limit");
-	if (code == VOUCH_OK) {
-		*count = granted->from_cluster;
-		memcpy(grants, granted->grants, *count * sizeof(*grants));
-	}
-	free(granted);
-	return code;
+	*count = granted->from_cluster;
+	memcpy(grants, granted->grants, *count * sizeof(*grants));
+	return VOUCH_OK;
 }

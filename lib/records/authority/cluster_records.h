@@ -111,6 +111,10 @@ enum vouch_answer
 vouch__devices_power(const struct vouch_config *config,
 		     const struct vouch_fence_devices *devices);
 void vouch__snapshot_release(struct vouch_snapshot *snapshot);
+/* Declares an empty snapshot that is released at the end of the block. */
+#define VOUCH_SNAPSHOT(name)                                                   \
+	struct vouch_snapshot name                                             \
+		__attribute__((cleanup(vouch__snapshot_release))) = { 0 }
 
 /* {"node", "epoch", "incarnation", "timeline", "lsn", "crc"} */
 VOUCH_MUST_CHECK enum vouch_error_code

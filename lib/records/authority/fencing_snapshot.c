@@ -258,19 +258,16 @@ enum vouch_error_code vouch__record_snapshot(
 	struct vouch_journal *journal, uint64_t epoch, const char *holder,
 	const struct vouch_fencing_list *history, struct vouch_error *error)
 {
-	struct vouch_snapshot known, snapshot = { .epoch = epoch };
-	enum vouch_error_code code =
-		vouch__records_snapshot(journal, &known, error);
+	VOUCH_SNAPSHOT(known);
+	VOUCH_SNAPSHOT(snapshot);
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__records_snapshot(journal, &known, error));
+	snapshot.epoch = epoch;
 	if (!snapshot_make(&known, holder, history, &snapshot))
-		code = VOUCH_NO_MEMORY(error);
-	else if (!says_the_same(&known, &snapshot))
-		code = snapshot_append(journal, &snapshot, error);
-	vouch__snapshot_release(&snapshot);
-	vouch__snapshot_release(&known);
-	return code;
+		return VOUCH_NO_MEMORY(error);
+	if (says_the_same(&known, &snapshot))
+		return VOUCH_OK;
+	return snapshot_append(journal, &snapshot, error);
 }
 
 /* Copies the entries about one node. The others cannot exclude that node. */
@@ -297,17 +294,14 @@ snapshot_foresee(const char *holder, const struct vouch_fencing_list *history)
 {
 	static const struct vouch_snapshot none;
 	VOUCH_LOCAL(struct vouch_fencing_list, own);
-	struct vouch_snapshot snapshot = { .epoch = 0 };
-	struct json_object *json = NULL;
+	VOUCH_SNAPSHOT(snapshot);
 
 	only_of(holder, history, own);
 	/* What it will have been, and when, is not known yet. */
-	if (is_under_way(holder, own))
+	if (is_under_way(holder, own) ||
+	    !snapshot_make(&none, holder, own, &snapshot))
 		return NULL;
-	if (snapshot_make(&none, holder, own, &snapshot))
-		json = vouch__snapshot_write(&snapshot);
-	vouch__snapshot_release(&snapshot);
-	return json;
+	return vouch__snapshot_write(&snapshot);
 }
 
 /* Adds to the snapshot what may by now stand for a machine: a timer, a device
@@ -318,16 +312,14 @@ doubt_record(struct vouch_journal *journal, enum vouch_answer watchdog,
 	     const struct vouch_fence_devices *devices,
 	     struct vouch_error *error)
 {
-	struct vouch_snapshot known;
+	VOUCH_SNAPSHOT(known);
 	enum vouch_error_code code =
 		vouch__records_snapshot(journal, &known, error);
 	enum vouch_answer before = known.watchdog;
 	size_t agents = vouch__json_length(known.agents);
 
-	if (code != VOUCH_OK || known.epoch == 0) {
-		vouch__snapshot_release(&known);
+	if (code != VOUCH_OK || known.epoch == 0)
 		return code;
-	}
 	/* An operator may accept a watchdog as proof, but nothing settles an
 	 * unknown state. */
 	if (known.watchdog == VOUCH_NO ||
@@ -336,12 +328,11 @@ doubt_record(struct vouch_journal *journal, enum vouch_answer watchdog,
 	if (!known.agents)
 		known.agents = json_object_new_array();
 	if (!agents_add(known.agents, devices))
-		code = VOUCH_NO_MEMORY(error);
-	else if (known.watchdog != before ||
-		 vouch__json_length(known.agents) != agents)
-		code = snapshot_append(journal, &known, error);
-	vouch__snapshot_release(&known);
-	return code;
+		return VOUCH_NO_MEMORY(error);
+	if (known.watchdog != before ||
+	    vouch__json_length(known.agents) != agents)
+		return snapshot_append(journal, &known, error);
+	return VOUCH_OK;
 }
 
 void vouch__snapshot_parse(struct json_object *record,
@@ -606,7 +597,7 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 	VOUCH_OWNED_FD(lock) = -1;
-	struct vouch_snapshot known;
+	VOUCH_SNAPSHOT(known);
 	enum vouch_error_code code;
 
 	if (grant->run == 0)
@@ -618,14 +609,11 @@ vouch__candidate_fencings_settle(struct vouch_context *context,
 	if (code != VOUCH_OK || !is_of(json, grant))
 		return code;
 	VOUCH_TRY(vouch__state_lock(context->config, &lock, error));
-	code = vouch__records_snapshot(context->journal, &known, error);
+	VOUCH_TRY(vouch__records_snapshot(context->journal, &known, error));
+	if (known.epoch >= grant->epoch)
+		return VOUCH_OK;
 	/* The foreseen snapshot becomes that of the grant's epoch. */
-	if (code == VOUCH_OK && known.epoch < grant->epoch)
-		code = vouch__journal_keep(
-			context->journal, VOUCH_RECORD_SNAPSHOT,
-			json_object_get(json),
-			vouch__json_put_u64(json, "epoch", grant->epoch),
-			error);
-	vouch__snapshot_release(&known);
-	return code;
+	return vouch__journal_keep(
+		context->journal, VOUCH_RECORD_SNAPSHOT, json_object_get(json),
+		vouch__json_put_u64(json, "epoch", grant->epoch), error);
 }

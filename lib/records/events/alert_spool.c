@@ -5,10 +5,10 @@
  */
 #include "records/events/alert_spool.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "common/file_system.h"
 #include "common/json.h"
 #include "storage/syscalls.h"
 
@@ -48,17 +48,14 @@ static int open_directory(int at, const char *name)
 /* Only root calls this. It also succeeds if the directory already exists. */
 static int directory_make(int at, const char *name, mode_t mode, uid_t owner)
 {
-	int fd, bad;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (mkdirat(at, name, mode) != 0)
 		return errno == EEXIST ? 0 : -1;
 	fd = open_directory(at, name);
-	if (fd < 0)
+	if (fd < 0 || (geteuid() != owner && fchown(fd, owner, (gid_t)-1) != 0))
 		return -1;
-	bad = (geteuid() != owner && fchown(fd, owner, (gid_t)-1) != 0) ||
-	      fchmod(fd, mode) != 0;
-	(void)close(fd);
-	return bad ? -1 : 0;
+	return fchmod(fd, mode);
 }
 
 /* A user who can write to the parent directory could replace the spool. */
@@ -158,16 +155,13 @@ static int by_number(const void *a, const void *b)
 static uint32_t spool_list(int spool, uint64_t numbers[VOUCH_ALERTS_WAITING])
 {
 	/* With an offset of its own: the descriptor is read more than once. */
-	int fd = open_directory(spool, ".");
-	DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
+	VOUCH_OWNED_DIRECTORY(directory) =
+		vouch__directory_of(open_directory(spool, "."));
 	const struct dirent *entry;
 	uint32_t count = 0, examined = 0;
 
-	if (!directory) {
-		if (fd >= 0)
-			(void)close(fd);
+	if (!directory)
 		return 0;
-	}
 	while (count < VOUCH_ALERTS_WAITING && examined++ < ENTRIES_MAX &&
 	       (entry = readdir(directory)) != NULL) {
 		uint64_t number = number_of(entry->d_name);
@@ -175,7 +169,6 @@ static uint32_t spool_list(int spool, uint64_t numbers[VOUCH_ALERTS_WAITING])
 		if (number != 0)
 			numbers[count++] = number;
 	}
-	(void)closedir(directory);
 	qsort(numbers, count, sizeof(numbers[0]), by_number);
 	return count;
 }
@@ -240,11 +233,6 @@ enum vouch_error_code vouch__alert_leave(int spool,
 
 /* --- moving alerts into the journal --------------------------------------- */
 
-static void name_of(uint64_t number, char name[32])
-{
-	(void)snprintf(name, 32, "%" PRIu64, number);
-}
-
 /* Not waiting for a pipe, and following nothing. */
 static int file_open(int spool, const char *name, uid_t owner, size_t *size)
 {
@@ -284,7 +272,7 @@ static int file_read(int spool, uint64_t number, uid_t owner,
 	size_t size = 0;
 	VOUCH_OWNED_FD(fd) = -1;
 
-	name_of(number, name);
+	VOUCH_PRINT(name, "%" PRIu64, number);
 	fd = file_open(spool, name, owner, &size);
 	return fd >= 0 && vouch__syscalls_read(fd, text, size, 0) == 0 &&
 	       decode(text, size, alert);
@@ -294,7 +282,7 @@ static void file_delete(int spool, uint64_t number)
 {
 	char name[32];
 
-	name_of(number, name);
+	VOUCH_PRINT(name, "%" PRIu64, number);
 	if (unlinkat(spool, name, 0) != 0)
 		(void)unlinkat(spool, name, AT_REMOVEDIR);
 }

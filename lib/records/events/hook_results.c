@@ -24,15 +24,6 @@ static VOUCH_TABLE(shape, vouch_hook_result,
 	VOUCH_FIELD_LIST(vouch_hook_result, fixed, "fixed", fixed_count),
 );
 
-static int is_listed(char (*names)[VOUCH_NAME_SIZE], uint32_t count,
-		     const char *name)
-{
-	for (uint32_t i = 0; i < count; i++)
-		if (strcmp(names[i], name) == 0)
-			return 1;
-	return 0;
-}
-
 int vouch__hook_result_set(struct vouch_hook_result *result,
 			   const struct vouch_hooks *failed)
 {
@@ -50,7 +41,8 @@ int vouch__hook_result_set(struct vouch_hook_result *result,
 	}
 	for (uint32_t i = 0; i < before.count; i++)
 		if (result->fixed_count < VOUCH_HOOKS_MAX &&
-		    !is_listed(result->failed, result->count, before.failed[i]))
+		    !vouch__names_have(result->failed, result->count,
+				       before.failed[i]))
 			memcpy(result->fixed[result->fixed_count++],
 			       before.failed[i], VOUCH_NAME_SIZE);
 	return result->count != before.count;
@@ -111,8 +103,8 @@ static void stop_prune(struct vouch_hook_results *results,
 		return;
 	for (uint32_t i = 0; i < count; i++) {
 		if (promote->epoch > stop->epoch &&
-		    is_listed(promote->fixed, promote->fixed_count,
-			      stop->failed[i]))
+		    vouch__names_have(promote->fixed, promote->fixed_count,
+				      stop->failed[i]))
 			continue;
 		memmove(stop->failed[stop->count], stop->failed[i],
 			VOUCH_NAME_SIZE);

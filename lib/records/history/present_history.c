@@ -95,10 +95,9 @@ int vouch__new_history_continues(const struct vouch_new_history *history,
 int vouch__new_history_orders_copy(const struct vouch_new_history *history,
 				   const char *node, int has_database)
 {
-	for (uint32_t i = 0; i < history->copier_count; i++)
-		if (strcmp(history->copiers[i], node) == 0)
-			return history->discards || !has_database;
-	return 0;
+	return vouch__names_have(history->copiers, history->copier_count,
+				 node) &&
+	       (history->discards || !has_database);
 }
 
 const char *vouch__new_history_progress_command(
@@ -304,14 +303,12 @@ enum vouch_error_code vouch__history_clear_cib(
 	struct vouch_context *context, const struct vouch_history *present,
 	struct vouch_deadline deadline, struct vouch_error *error)
 {
-	struct vouch_granted *granted = granted_read(context, deadline, error);
-	enum vouch_error_code code =
-		granted ? cib_clear(context, present, &granted->cib, deadline,
-				    error)
-			: error->code;
+	VOUCH_OWNED(struct vouch_granted, granted) =
+		granted_read(context, deadline, error);
 
-	free(granted);
-	return code;
+	if (!granted)
+		return error->code;
+	return cib_clear(context, present, &granted->cib, deadline, error);
 }
 
 int vouch__cib_is_whole(const struct vouch_context *context)

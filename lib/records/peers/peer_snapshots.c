@@ -24,8 +24,8 @@ static struct json_object *texts_about(const char *target,
  * fencer. Returns NULL without a snapshot, or after an error. */
 static struct json_object *excerpt_make(struct vouch_journal *journal)
 {
-	struct vouch_snapshot own, excerpt;
-	struct json_object *json = NULL;
+	VOUCH_SNAPSHOT(own);
+	VOUCH_SNAPSHOT(excerpt);
 
 	if (vouch__records_snapshot(journal, &own, VOUCH_IGNORED) != VOUCH_OK)
 		return NULL;
@@ -38,11 +38,9 @@ static struct json_object *excerpt_make(struct vouch_journal *journal)
 		.requests = texts_about(own.holder, own.requests),
 	};
 	VOUCH_COPY(excerpt.holder, own.holder);
-	if (own.epoch != 0 && excerpt.ids && excerpt.before)
-		json = vouch__snapshot_write(&excerpt);
-	vouch__snapshot_release(&excerpt);
-	vouch__snapshot_release(&own);
-	return json;
+	if (own.epoch == 0 || !excerpt.ids || !excerpt.before)
+		return NULL;
+	return vouch__snapshot_write(&excerpt);
 }
 
 void vouch__peer_snapshot_put(struct vouch_journal *journal,

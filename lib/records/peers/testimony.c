@@ -276,11 +276,8 @@ static int runs_earlier_release(const struct vouch_config *config,
 	vouch__testimony_of(told, node, &testimony);
 	if (testimony.told)
 		return testimony.journal == VOUCH_UNKNOWN;
-	for (uint32_t i = 0; i < seen->earlier_count; i++) {
-		if (strcmp(seen->earlier[i], node) == 0)
-			return 1;
-	}
-	return seen->generation != 0 && !seen->lists_releases;
+	return vouch__names_have(seen->earlier, seen->earlier_count, node) ||
+	       (seen->generation != 0 && !seen->lists_releases);
 }
 
 void vouch__earlier_releases_find(const struct vouch_config *config,
@@ -331,10 +328,7 @@ static int reads_amendments(const struct seen *seen,
 	vouch__testimony_of(told, node, &testimony);
 	if (testimony.told)
 		return testimony.reads_amendments;
-	for (uint32_t i = 0; i < seen->amending_count; i++)
-		if (strcmp(seen->amending[i], node) == 0)
-			return 1;
-	return 0;
+	return vouch__names_have(seen->amending, seen->amending_count, node);
 }
 
 const char *vouch__unamendable_member(const struct vouch_config *config,

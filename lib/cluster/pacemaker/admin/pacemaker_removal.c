@@ -262,12 +262,8 @@ static void chosen_write(const xmlNode *cib, const xmlNode *parent,
 char *vouch__cib_chosen(const xmlNode *cib, const char *name,
 			vouch_cib_choice *is_chosen)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	chosen_write(cib, vouch__xml_first(cib, "configuration"), name,
 		     is_chosen, out);
 	return vouch__stream_finish(out, &text);

@@ -237,23 +237,15 @@ static void entry_export(const struct entry *entry,
 	(void)vouch__text_name(entry->client, list->ids[at].client);
 }
 
-static int is_reported(const struct vouch_fencing_list *list,
-		       const char *target)
-{
-	for (uint32_t i = 0; i < list->count; i++) {
-		if (strcmp(list->targets[i], target) == 0)
-			return 1;
-	}
-	return 0;
-}
-
 static void list_fill(const struct entry *entries, size_t count,
 		      struct vouch_fencing_list *list)
 {
 	VOUCH_EACH (entry, entries, count) {
 		if (list->count < VOUCH_FENCINGS_MAX)
 			entry_export(entry, list);
-		else if (is_pending(entry) || !is_reported(list, entry->target))
+		else if (is_pending(entry) ||
+			 !vouch__names_have(list->targets, list->count,
+					    entry->target))
 			list->condition = VOUCH_MALFORMED;
 	}
 }

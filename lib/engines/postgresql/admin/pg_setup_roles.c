@@ -68,12 +68,8 @@ char *vouch__pg_password_add(const char *before, const char *role,
 			     const char *password)
 {
 	const size_t length = strlen(before);
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	(void)fprintf(out, "%s%s*:*:*:%s:", before,
 		      length > 0 && before[length - 1] != '\n' ? "\n" : "",
 		      role);

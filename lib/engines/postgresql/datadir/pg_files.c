@@ -136,14 +136,11 @@ int vouch__pg_file_is_missing(const struct vouch_config *config,
 
 int vouch__pg_directory_is_empty(const char *path)
 {
-	DIR *directory = opendir(path);
-	int is_empty;
+	VOUCH_OWNED_DIRECTORY(directory) = opendir(path);
 
 	if (!directory)
 		return errno == ENOENT;
-	is_empty = !vouch__directory_next(directory) && errno == 0;
-	(void)closedir(directory);
-	return is_empty;
+	return !vouch__directory_next(directory) && errno == 0;
 }
 
 static int write_fully(int fd, const char *content)

@@ -7,18 +7,23 @@
 #include <search.h>
 #include <sys/stat.h>
 
+#include "common/file_system.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/page_checksum.h"
 #include "engines/postgresql/datadir/unlogged.h"
 
 #define DIRECTORY (O_RDONLY | O_DIRECTORY | O_CLOEXEC)
 
+struct walk;
+typedef int file_work(struct walk *, int database, int holding,
+		      const char *name);
+
 struct walk {
 	int (*visit)(struct walk *, int database);
+	file_work *work; /* for database_files_visit() */
 	struct vouch_deadline deadline;
 	size_t count;
 	int hides; /* the init forks move into the holding directory */
-	int (*found)(void *data, const char *name);
 	void *data;
 };
 
@@ -26,32 +31,25 @@ struct walk {
  * `directory`. A tablespace whose link leads nowhere is an error. */
 static int descend(struct walk *walk, int directory, const char *const *path)
 {
-	DIR *list = directory >= 0 ? fdopendir(directory) : NULL;
+	VOUCH_OWNED_DIRECTORY(list) = vouch__directory_of(directory);
 	const struct dirent *entry;
 	int failure = 0;
 
-	if (!list) {
-		failure = errno;
-		if (directory >= 0)
-			(void)close(directory);
-		return failure == ENOTDIR ? 0 : failure;
-	}
+	if (!list)
+		return errno == ENOTDIR ? 0 : errno;
 	if (!*path)
-		failure = walk->visit(walk, directory);
-	while (*path && failure == 0) {
+		return walk->visit(walk, directory);
+	while (failure == 0) {
 		errno = 0;
 		entry = readdir(list);
-		if (!entry) {
-			failure = errno;
-			break;
-		}
+		if (!entry)
+			return errno;
 		if (fnmatch(*path, entry->d_name, 0) == 0)
 			failure = descend(
 				walk,
 				openat(directory, entry->d_name, DIRECTORY),
 				path + 1);
 	}
-	(void)closedir(list);
 	return failure;
 }
 
@@ -144,9 +142,6 @@ static int is_file(const struct dirent *entry)
 	return entry->d_name[0] != '.';
 }
 
-typedef int file_work(struct walk *, int database, int holding,
-		      const char *name);
-
 static int held_files_visit(struct walk *walk, int database, file_work *work)
 {
 	VOUCH_OWNED_FD(holding) =
@@ -232,21 +227,6 @@ static int database_init_forks_move(struct walk *walk, int database)
 		       : init_forks_move(holding, database, init_fork_return);
 }
 
-static int file_report(struct walk *walk, int database, int holding,
-		       const char *name)
-{
-	(void)database;
-	(void)holding;
-	return walk->found(walk->data, name);
-}
-
-static int database_report(struct walk *walk, int database)
-{
-	return has_holding(database)
-		       ? held_files_visit(walk, database, file_report)
-		       : 0;
-}
-
 static int file_renumber(struct walk *walk, int database, int holding,
 			 const char *name)
 {
@@ -256,10 +236,10 @@ static int file_renumber(struct walk *walk, int database, int holding,
 		       : vouch__pg_gist_renumber(holding, name, walk->deadline);
 }
 
-static int database_renumber(struct walk *walk, int database)
+static int database_files_visit(struct walk *walk, int database)
 {
 	return has_holding(database)
-		       ? held_files_visit(walk, database, file_renumber)
+		       ? held_files_visit(walk, database, walk->work)
 		       : 0;
 }
 
@@ -319,7 +299,9 @@ int vouch__pg_init_forks_return(const struct vouch_config *config)
 int vouch__pg_holding_renumber(const struct vouch_config *config,
 			       struct vouch_deadline deadline)
 {
-	struct walk walk = { .visit = database_renumber, .deadline = deadline };
+	struct walk walk = { .visit = database_files_visit,
+			     .work = file_renumber,
+			     .deadline = deadline };
 
 	return databases_visit(config, &walk);
 }
@@ -350,11 +332,14 @@ static void number_free(void *number)
 	(void)number;
 }
 
-static int number_add(void *set, const char *name)
+static int number_add(struct walk *walk, int database, int holding,
+		      const char *name)
 {
 	const uintptr_t number = strtoul(name, NULL, 10);
 
-	return tsearch((void *)number, set, number_compare) ? 0 : ENOMEM;
+	(void)database;
+	(void)holding;
+	return tsearch((void *)number, walk->data, number_compare) ? 0 : ENOMEM;
 }
 
 /* A relation with the same number in another database is only not prewarmed. */
@@ -382,8 +367,8 @@ int vouch__pg_prewarm_prune(const struct vouch_config *config)
 {
 	char path[VOUCH_PATH_SIZE + sizeof(BLOCKS)], *text = NULL;
 	void *held = NULL;
-	struct walk walk = { .visit = database_report,
-			     .found = number_add,
+	struct walk walk = { .visit = database_files_visit,
+			     .work = number_add,
 			     .data = &held };
 	FILE *in, *out;
 	size_t size;

@@ -30,20 +30,15 @@ static enum vouch_error_code entries_visit(const char *path, entry_visit *visit,
 					   void *context,
 					   struct vouch_error *error)
 {
-	DIR *directory = opendir(path);
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_OWNED_DIRECTORY(directory) = opendir(path);
 	const struct dirent *entry;
 
 	if (!directory)
 		return errno == ENOENT ? VOUCH_OK : unreadable(path, error);
-	while (code == VOUCH_OK &&
-	       (entry = vouch__directory_next(directory)) != NULL)
+	while ((entry = vouch__directory_next(directory)) != NULL)
 		if (!visit(context, dirfd(directory), entry->d_name, error))
-			code = VOUCH_E_STATE;
-	if (code == VOUCH_OK && errno != 0)
-		code = unreadable(path, error);
-	(void)closedir(directory);
-	return code;
+			return VOUCH_E_STATE;
+	return errno == 0 ? VOUCH_OK : unreadable(path, error);
 }
 
 /* --- the links --------------------------------------------------------- */

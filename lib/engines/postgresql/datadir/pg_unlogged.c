@@ -487,12 +487,8 @@ static void configured_put(const struct vouch_config *config, FILE *out)
 
 char *vouch__pg_end_command(const struct vouch_config *config)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	(void)fputs("true", out);
 	configured_put(config, out);
 	return vouch__stream_finish(out, &text);
@@ -501,12 +497,8 @@ char *vouch__pg_end_command(const struct vouch_config *config)
 char *vouch__pg_unlogged_command(const struct vouch_config *config,
 				 struct vouch_deadline deadline)
 {
-	char *text = NULL, empty[2];
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
-
-	if (!out)
-		return NULL;
+	char empty[2];
+	VOUCH_TEXT_STREAM(out, text);
 	(void)fputs("test ! -f " SAVED " || /bin/sh " SCRIPT " || exit 126",
 		    out);
 	/* Only an empty value fits into that buffer. */

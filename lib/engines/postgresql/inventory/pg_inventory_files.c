@@ -451,7 +451,7 @@ static int entry_visit(struct walk *walk, const struct statx *parent)
 static int directory_walk(struct walk *walk, const struct statx *parent)
 {
 	const size_t length = strlen(walk->path), room = PATH_MAX - length;
-	DIR *directory = opendir(walk->path);
+	VOUCH_OWNED_DIRECTORY(directory) = opendir(walk->path);
 	const struct dirent *entry;
 	int is_well = 1;
 
@@ -466,9 +466,7 @@ static int directory_walk(struct walk *walk, const struct statx *parent)
 					   entry->d_name) < room &&
 			  entry_visit(walk, parent);
 	}
-	is_well = is_well && (errno == 0 || errno == ENOENT);
-	(void)closedir(directory);
-	return is_well;
+	return is_well && (errno == 0 || errno == ENOENT);
 }
 
 enum vouch_error_code vouch__layout_list(const struct vouch_config *config,

@@ -310,8 +310,8 @@ vouch__pg_processes_signal(const struct vouch_config *config, int number,
 {
 	struct stat home, self;
 	struct search search = { .config = config, .home = &home };
+	VOUCH_OWNED_DIRECTORY(proc) = NULL;
 	enum vouch_error_code code;
-	DIR *proc;
 
 	memset(processes, 0, sizeof(*processes));
 	/* A server can outlive its directory, and the disk that it was on. */
@@ -323,16 +323,12 @@ vouch__pg_processes_signal(const struct vouch_config *config, int number,
 		search.home = NULL;
 	}
 	proc = opendir("/proc");
-	if (proc == NULL || fstatat(dirfd(proc), "self/cwd", &self, 0) != 0) {
-		code = vouch__error_set(error, VOUCH_E_IO,
+	if (proc == NULL || fstatat(dirfd(proc), "self/cwd", &self, 0) != 0)
+		return vouch__error_set(error, VOUCH_E_IO,
 					"could not list the processes in "
 					"/proc: %m");
-	} else {
-		search.proc = dirfd(proc);
-		code = scan(&search, proc, number, processes, error);
-	}
-	if (proc != NULL)
-		closedir(proc);
+	search.proc = dirfd(proc);
+	code = scan(&search, proc, number, processes, error);
 	if (code != VOUCH_OK)
 		memset(processes, 0, sizeof(*processes));
 	return code;

@@ -25,15 +25,10 @@ static int is_other(const struct vouch_config *config, uint32_t member)
 static char *sync_names_make(const struct vouch_terms *terms,
 			     char (*names)[VOUCH_PG_NAME_SIZE])
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out;
-
 	if (terms->k <= 0)
 		return strdup("");
-	out = open_memstream(&text, &size);
-	if (out == NULL)
-		return NULL;
+	VOUCH_TEXT_STREAM(out, text);
+
 	fprintf(out, "%s %d (",
 		terms->method == VOUCH_METHOD_FIRST ? "FIRST" : "ANY", terms->k);
 	for (uint32_t i = 0; i < terms->member_count; i++) {
@@ -164,15 +159,10 @@ static void put_hosts(FILE *out, const struct vouch_config *config)
 static char *conninfo_make(const struct vouch_config *config, int by_service,
 			   const char *application_name)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out;
-
 	if (config->member_count <= 1)
 		return strdup("");
-	out = open_memstream(&text, &size);
-	if (out == NULL)
-		return NULL;
+	VOUCH_TEXT_STREAM(out, text);
+
 	/* What the service file has a server that runs reads anew for each
 	 * connection; what stands here it keeps until its next start. */
 	if (by_service) {
@@ -262,12 +252,8 @@ int vouch__pg_service_is_access(const char *line)
 char *vouch__pg_service_file(const struct vouch_config *config,
 			     const struct vouch_member *primary, const char *name)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (out == NULL)
-		return NULL;
 	fputs("# Written by vouch; changes here are lost.\n[vouch]\n", out);
 	/* Without a host libpq would take this node's own socket. This one does
 	 * not exist, and its name is what the server's log says. */
@@ -290,12 +276,8 @@ char *vouch__pg_service_file(const struct vouch_config *config,
 
 char *vouch__pg_array(const char *const *texts, size_t count)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (out == NULL)
-		return NULL;
 	fputc('{', out);
 	for (size_t i = 0; i < count; i++) {
 		fputs(i > 0 ? "," : "", out);
@@ -556,12 +538,8 @@ static const char *file_value_of(const struct vouch_pg_setting *setting)
 
 char *vouch__pg_settings_file(const struct vouch_pg_settings *settings)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (out == NULL)
-		return NULL;
 	fputs("# Written by vouch before each start; changes here are lost.\n"
 	      "# These values stand on the server's command line. For a start\n"
 	      "# outside the cluster manager, the last line of postgresql.conf\n"
@@ -586,12 +564,8 @@ char *vouch__pg_settings_file(const struct vouch_pg_settings *settings)
 
 char *vouch__pg_settings_options(const struct vouch_pg_settings *settings)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (out == NULL)
-		return NULL;
 	for (size_t i = 0; i < settings->count; i++) {
 		fprintf(out, "%s-c '%s=", i > 0 ? " " : "",
 			settings->list[i].name);

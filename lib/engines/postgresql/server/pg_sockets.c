@@ -200,19 +200,15 @@ static int may_listen(const char *lock)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	const size_t length = strlen(lock) - strlen(".lock");
-	int fd, is_nobody;
+	VOUCH_OWNED_FD(fd) = -1;
 
 	if (length >= sizeof(address.sun_path))
 		return 1;
 	memcpy(address.sun_path, lock, length);
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (fd < 0)
-		return 1;
-	is_nobody = connect(fd, (struct sockaddr *)&address, sizeof(address)) !=
-			    0 &&
-		    (errno == ECONNREFUSED || errno == ENOENT);
-	(void)close(fd);
-	return !is_nobody;
+	return fd < 0 ||
+	       connect(fd, (struct sockaddr *)&address, sizeof(address)) == 0 ||
+	       (errno != ECONNREFUSED && errno != ENOENT);
 }
 
 /* A crash or a full disk has left it empty, or full of zeros, and no server

@@ -4,11 +4,11 @@
  * (P6-A3): standby.signal is durable before the postmaster runs, and the
  * settings that the proof depends on are pinned on its command line.
  */
-#include <dirent.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/utsname.h>
 
+#include "common/file_system.h"
 #include "common/log_line.h"
 #include "common/program.h"
 #include "engines/postgresql/archive/archive.h"
@@ -128,11 +128,9 @@ static int is_little_unwritten(void)
 /* Counts on, and stops at MANY. It closes the directory. */
 static void files_count(int directory, int depth, int *count)
 {
-	DIR *list = directory >= 0 ? fdopendir(directory) : NULL;
+	VOUCH_OWNED_DIRECTORY(list) = vouch__directory_of(directory);
 	const struct dirent *entry;
 
-	if (!list && directory >= 0)
-		(void)close(directory);
 	while (list && *count < MANY && (entry = readdir(list)) != NULL) {
 		if (entry->d_name[0] == '.')
 			continue;
@@ -142,8 +140,6 @@ static void files_count(int directory, int depth, int *count)
 					   O_RDONLY | O_DIRECTORY | O_CLOEXEC),
 				    depth + 1, count);
 	}
-	if (list)
-		(void)closedir(list);
 }
 
 /* Returns true if the server has crashed, syncing its file systems is quicker,

@@ -39,12 +39,8 @@ static void hear(void *data, const char *line)
 static char *command_fill(const char *command, const char *file,
 			  const char *path)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (out == NULL)
-		return NULL;
 	for (const char *at = command; *at != '\0'; at++) {
 		const char *value = at[0] != '%'   ? NULL
 				    : at[1] == 'f' ? file

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file parses timeline history files, lists those in pg_wal, and
  * removes those that no WAL needs any more. */
-#include <dirent.h>
 
+#include "common/file_system.h"
 #include "common/log_line.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/wal/wal.h"
@@ -215,8 +215,7 @@ vouch__pg_history_files_list(const struct vouch_config *config,
 	char path[VOUCH_PATH_SIZE + 16];
 	const struct dirent *entry;
 	size_t room = 0;
-	int has_memory = 1;
-	DIR *wal;
+	VOUCH_OWNED_DIRECTORY(wal) = NULL;
 
 	*files = (struct vouch_pg_history_files){ 0, NULL, UINT32_MAX };
 	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal");
@@ -226,11 +225,9 @@ vouch__pg_history_files_list(const struct vouch_config *config,
 					"could not read "
 					"directory %s: %s",
 					path, strerror(errno));
-	while (has_memory && (entry = readdir(wal)) != NULL)
-		has_memory = name_take(entry->d_name, files, &room);
-	(void)closedir(wal);
-	if (!has_memory)
-		return VOUCH_NO_MEMORY(error);
+	while ((entry = readdir(wal)) != NULL)
+		if (!name_take(entry->d_name, files, &room))
+			return VOUCH_NO_MEMORY(error);
 	if (files->count > 0)
 		qsort(files->timelines, files->count, sizeof(uint32_t),
 		      ascending);

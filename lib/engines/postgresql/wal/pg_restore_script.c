@@ -145,12 +145,8 @@ static void word_put(FILE *out, const char *before, const char *text)
 static char *script_make(const struct vouch_config *config,
 			 uint32_t segment_size)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	fputs("# Written by vouch before each start; changes here are lost.\n",
 	      out);
 	word_put(out, "bindir=", config->bindir);
