@@ -393,6 +393,7 @@ enum vouch_error_code vouch__stopped_end(struct vouch_context *context,
 	if (is_reported)
 		VOUCH_TRY(context->engine->file_remove(context->config,
 						       VOUCH_PG_REPORT, error));
-	VOUCH_TRY(vouch__stopped_remove(context->config, error));
-	return vouch__down_remove(context->config, error);
+	VOUCH_TRY(vouch__state_forget(context->config, VOUCH_FILE_STOPPED,
+				      error));
+	return vouch__state_forget(context->config, VOUCH_FILE_DOWN, error);
 }

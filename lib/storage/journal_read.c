@@ -134,11 +134,6 @@ static void bad(struct walk *walk, const char *why)
 	walk->newer = 0;
 }
 
-static int type_is_wanted(const char *const *types, const char *type)
-{
-	return !types || vouch__is_one_of(type, types);
-}
-
 /* {"sequence", "record"}, as a record of its own. */
 static void carried_visit(struct walk *walk, struct json_object *item)
 {
@@ -153,7 +148,8 @@ static void carried_visit(struct walk *walk, struct json_object *item)
 		bad(walk, "the summary record is invalid");
 		return;
 	}
-	if (type_is_wanted(walk->types, json_object_get_string(type)))
+	if (!walk->types ||
+	    vouch__is_one_of(json_object_get_string(type), walk->types))
 		walk->stop = walk->visit(walk->context, sequence, record);
 }
 

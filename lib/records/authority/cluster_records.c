@@ -224,17 +224,9 @@ enum vouch_error_code vouch__records_seal(struct vouch_journal *journal,
 /* Of two sources the one that knows more of the end. */
 static int weight(enum vouch_grant_outcome outcome)
 {
-	switch (outcome) {
-	case VOUCH_GRANT_DISOWNED:
+	if (outcome == VOUCH_GRANT_DISOWNED)
 		return 3;
-	case VOUCH_GRANT_DONE:
-		return 2;
-	case VOUCH_GRANT_VOID:
-		return 1;
-	case VOUCH_GRANT_OPEN:
-	default:
-		return 0;
-	}
+	return outcome == VOUCH_GRANT_DONE ? 2 : outcome == VOUCH_GRANT_VOID;
 }
 
 static int is_overruled(const struct vouch_cluster_grant *grants,

@@ -134,9 +134,8 @@ enum vouch_error_code vouch__marker_write(const struct vouch_config *config,
 {
 	struct marker_file file = { MARKER_FORMAT, *marker };
 
-	if (vouch__short_line(boot_path, file.marker.boot,
-			      sizeof(file.marker.boot)) <= 0)
-		file.marker.boot[0] = '\0';
+	(void)vouch__short_line(boot_path, file.marker.boot,
+				sizeof(file.marker.boot));
 	return vouch__state_store(config, VOUCH_FILE_MARKER, &file_shape, &file,
 				  error);
 }
@@ -200,49 +199,35 @@ void vouch__witness_probe(const char *peer, const struct vouch_probe *probe,
 	(void)snprintf(witness->peer, VOUCH_NAME_SIZE, "%s", peer);
 }
 
-/* Returns the newer epoch and its source, or 0 if the refusal has another
- * cause. */
-static uint64_t newer_epoch(const struct vouch_witness *witness,
-			    enum vouch_marker_verdict verdict, const char **who)
-{
-	const struct {
-		enum vouch_marker_verdict verdict;
-		const char *who;
-		uint64_t epoch;
-	} rows[] = {
-		{ VOUCH_MARKER_OLDER_THAN_JOURNAL, "this node's journal",
-		  witness->journal_epoch },
-		{ VOUCH_MARKER_OLDER_THAN_LOG, "the WAL", witness->log_epoch },
-		{ VOUCH_MARKER_OLDER_THAN_CLUSTER, "the cluster",
-		  witness->cluster_epoch },
-		{ VOUCH_MARKER_OLDER_THAN_PEER, witness->peer,
-		  witness->peer_epoch },
-	};
-
-	for (size_t i = 0; i < VOUCH_COUNT(rows); i++) {
-		if (rows[i].verdict == verdict) {
-			*who = rows[i].who;
-			return rows[i].epoch;
-		}
-	}
-	return 0;
-}
-
 static void refused_describe(const struct vouch_marker *marker,
 			     const struct vouch_witness *witness,
 			     struct vouch_standing *standing)
 {
-	const char *who = "";
-	uint64_t epoch = newer_epoch(witness, standing->verdict, &who);
+	/* The newer epoch is 0 if the refusal has another cause. */
+	const struct source {
+		const char *who;
+		uint64_t epoch;
+	} sources[VOUCH_MARKER_VERDICT_COUNT] = {
+		[VOUCH_MARKER_OLDER_THAN_JOURNAL] = { "this node's journal",
+						      witness->journal_epoch },
+		[VOUCH_MARKER_OLDER_THAN_LOG] = { "the WAL",
+						  witness->log_epoch },
+		[VOUCH_MARKER_OLDER_THAN_CLUSTER] = { "the cluster",
+						      witness->cluster_epoch },
+		[VOUCH_MARKER_OLDER_THAN_PEER] = { witness->peer,
+						   witness->peer_epoch },
+	};
+	const struct source newer = sources[standing->verdict];
 
 	VOUCH_PRINT(standing->text,
 		    "not the primary: the marker file of epoch %" PRIu64 " "
 		    "is rejected (%s, P6-A1)",
 		    marker->epoch,
 		    vouch__marker_verdict_name(standing->verdict));
-	if (epoch != 0)
+	if (newer.epoch != 0)
 		vouch__append(standing->text, sizeof(standing->text), ": ",
-			      "%s shows epoch %" PRIu64, who, epoch);
+			      "%s shows epoch %" PRIu64, newer.who,
+			      newer.epoch);
 }
 
 static void held_describe(const struct vouch_config *config,

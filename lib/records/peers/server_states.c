@@ -57,12 +57,6 @@ void vouch__stopped_read(const struct vouch_config *config,
 		      record);
 }
 
-enum vouch_error_code vouch__stopped_remove(const struct vouch_config *config,
-					    struct vouch_error *error)
-{
-	return vouch__state_forget(config, VOUCH_FILE_STOPPED, error);
-}
-
 enum vouch_error_code vouch__stopped_put(struct json_object *notes,
 					 const struct vouch_stop_record *record)
 {
@@ -125,12 +119,6 @@ void vouch__down_read(const struct vouch_config *config,
 	if (code != VOUCH_E_NOT_FOUND)
 		down->condition =
 			down->why[0] != '\0' ? VOUCH_PRESENT : VOUCH_MALFORMED;
-}
-
-enum vouch_error_code vouch__down_remove(const struct vouch_config *config,
-					 struct vouch_error *error)
-{
-	return vouch__state_forget(config, VOUCH_FILE_DOWN, error);
 }
 
 enum vouch_error_code vouch__down_put(struct json_object *notes,

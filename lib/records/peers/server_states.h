@@ -42,9 +42,6 @@ vouch__stopped_write(const struct vouch_config *config,
 /* VOUCH_ABSENT: there is none; VOUCH_MALFORMED: it cannot be read. */
 void vouch__stopped_read(const struct vouch_config *config,
 			 struct vouch_stop_record *record);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__stopped_remove(const struct vouch_config *config,
-		      struct vouch_error *error);
 
 /* Adds {"stopped": {...}} to this node's attribute. */
 VOUCH_MUST_CHECK enum vouch_error_code
@@ -97,9 +94,6 @@ vouch__down_write(const struct vouch_config *config,
 /* VOUCH_MALFORMED: it cannot be read, which means that a start is due. */
 void vouch__down_read(const struct vouch_config *config,
 		      struct vouch_down *down);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__down_remove(const struct vouch_config *config,
-		   struct vouch_error *error);
 
 /* Adds {"down": {"why", "mend"}} to this node's attribute. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -35,13 +35,11 @@ static int action_of(const xmlNode *operation)
 	static const char *const names[VOUCH_SETUP_ACTIONS] = {
 		"start", "stop", "promote", "demote", "notify", NULL, NULL
 	};
-	const char *name = vouch__xml_text(operation, "name");
 
-	for (int i = 0; name && i < VOUCH_SETUP_ACTIONS; i++) {
-		if (names[i] && strcmp(names[i], name) == 0)
+	for (int i = 0; i < VOUCH_SETUP_ACTIONS; i++)
+		if (vouch__xml_has(operation, "name", names[i]))
 			return i;
-	}
-	if (!name || strcmp(name, "monitor") != 0)
+	if (!vouch__xml_has(operation, "name", "monitor"))
 		return VOUCH_SETUP_ACTIONS;
 	return vouch__value_is_promoted(vouch__xml_text(operation, "role"))
 		       ? VOUCH_SETUP_MONITOR_PROMOTED
@@ -189,12 +187,9 @@ static int is_our_alert(const xmlNode *alert, const char *resource)
 
 	if (!name || strcmp(name, "/vouch-alert") != 0)
 		return 0;
-	VOUCH_EACH_CHILD (to, alert, "recipient") {
-		const char *value = vouch__xml_text(to, "value");
-
-		if (value && strcmp(value, resource) == 0)
+	VOUCH_EACH_CHILD (to, alert, "recipient")
+		if (vouch__xml_has(to, "value", resource))
 			return 1;
-	}
 	return 0;
 }
 
@@ -223,8 +218,7 @@ int vouch__cib_other_databases(const xmlNode *cib, const char *resource)
 		agent_copy(cib, at, agent, sizeof(agent));
 		count += vouch__list_has("ocf:vouch:postgresql,ocf:vouch:guard",
 					 ",", agent) &&
-			 !vouch__text_equals(vouch__xml_text(at, "id"),
-					     resource);
+			 !vouch__xml_has(at, "id", resource);
 	}
 	return count;
 }

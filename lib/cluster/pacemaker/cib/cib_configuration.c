@@ -238,16 +238,12 @@ struct vouch_setting vouch__property(const xmlNode *cib, const char *name)
 static const xmlNode *named(const xmlNode *parent, const char *element,
 			    const char *name)
 {
-	const xmlNode *child = vouch__xml_first(parent, element);
-
-	for (; child; child = vouch__xml_next(child, element)) {
-		const char *own =
-			vouch__cib_name(vouch__xml_text(child, "uname"));
-
-		if (own && strcmp(own, vouch__cib_name(name)) == 0)
-			break;
-	}
-	return child;
+	VOUCH_EACH_CHILD (child, parent, element)
+		if (vouch__text_equals(
+			    vouch__cib_name(vouch__xml_text(child, "uname")),
+			    vouch__cib_name(name)))
+			return child;
+	return NULL;
 }
 
 const xmlNode *vouch__node_find(const xmlNode *cib, const char *name)

@@ -49,23 +49,20 @@ static enum vouch_error_code malformed(struct reading *reading,
 static int is_remote_resource(const xmlNode *element, const char *name)
 {
 	return vouch__xml_is(element, "primitive") &&
-	       vouch__text_equals(vouch__xml_text(element, "provider"),
-				  "pacemaker") &&
-	       vouch__text_equals(vouch__xml_text(element, "type"), "remote") &&
-	       vouch__text_equals(vouch__xml_text(element, "id"), name);
+	       vouch__xml_has(element, "provider", "pacemaker") &&
+	       vouch__xml_has(element, "type", "remote") &&
+	       vouch__xml_has(element, "id", name);
 }
 
 /* A bundle's replicas are the nodes BUNDLE-0, BUNDLE-1, ... */
 static int makes_replica(const xmlNode *element, const char *name)
 {
 	const char *id = vouch__xml_text(element, "id");
-	size_t length = id ? strlen(id) : 0;
+	const char *number = id && id[0] ? vouch__text_behind(name, id) : NULL;
 
-	return vouch__xml_is(element, "bundle") && length > 0 &&
-	       strncmp(name, id, length) == 0 && name[length] == '-' &&
-	       name[length + 1] != '\0' &&
-	       name[length + 1 + strspn(name + length + 1, "0123456789")] ==
-		       '\0';
+	return vouch__xml_is(element, "bundle") && number && number[0] == '-' &&
+	       number[1] != '\0' &&
+	       vouch__consists_of(number + 1, "0123456789");
 }
 
 static enum vouch_node_class class_by_resource(const struct reading *reading,
@@ -126,11 +123,9 @@ int vouch__cib_only_votes(const xmlNode *node_state)
 
 static enum vouch_answer online_of(const xmlNode *state)
 {
-	const char *join = vouch__xml_text(state, "join");
-
 	if (in_cluster(state) == VOUCH_YES &&
 	    has_controller(state) == VOUCH_YES &&
-	    vouch__text_equals(join, "member"))
+	    vouch__xml_has(state, "join", "member"))
 		return VOUCH_YES;
 	if (in_cluster(state) == VOUCH_NO && has_controller(state) == VOUCH_NO)
 		return VOUCH_NO;
@@ -344,8 +339,9 @@ int vouch__cib_score_read(const xmlNode *cib, const char *resource,
 }
 
 void vouch__cib_notes_read(const xmlNode *cib, const char *resource,
-			   struct vouch_notes_told *published)
+			   void *answer)
 {
+	struct vouch_notes_told *published = answer;
 	const xmlNode *state =
 		vouch__xml_first(vouch__xml_first(cib, "status"), "node_state");
 

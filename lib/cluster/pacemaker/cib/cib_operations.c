@@ -9,6 +9,7 @@
  */
 #include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/cib/cib_xml.h"
+#include "common/shape.h"
 
 /* Values that Pacemaker records; crm/common/results.h has them by name. */
 enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_ERROR = 4 };
@@ -34,19 +35,11 @@ struct record {
 
 static enum vouch_operation operation_of(const char *task)
 {
-	static const struct {
-		const char *task;
-		enum vouch_operation operation;
-	} map[] = {
-		{ "start", VOUCH_OP_START },	 { "stop", VOUCH_OP_STOP },
-		{ "monitor", VOUCH_OP_MONITOR }, { "promote", VOUCH_OP_PROMOTE },
-		{ "demote", VOUCH_OP_DEMOTE },
-	};
+	uint32_t value;
 
-	for (size_t i = 0; i < VOUCH_COUNT(map); i++) {
-		if (strcmp(map[i].task, task) == 0)
-			return map[i].operation;
-	}
+	if (vouch__name_parse(&vouch__names_operation, task, &value) &&
+	    value >= VOUCH_OP_START && value <= VOUCH_OP_DEMOTE)
+		return (enum vouch_operation)value;
 	return VOUCH_OP_OTHER;
 }
 
@@ -97,16 +90,11 @@ static uint32_t proven_rc(const struct record *record)
 
 static enum vouch_result result_of(uint32_t rc)
 {
-	switch (rc) {
-	case RC_OK:
+	if (rc == RC_OK)
 		return VOUCH_RESULT_OK;
-	case RC_NOT_RUNNING:
+	if (rc == RC_NOT_RUNNING)
 		return VOUCH_RESULT_NOT_RUNNING;
-	case RC_PROMOTED:
-		return VOUCH_RESULT_PROMOTED;
-	default:
-		return VOUCH_RESULT_FAILED;
-	}
+	return rc == RC_PROMOTED ? VOUCH_RESULT_PROMOTED : VOUCH_RESULT_FAILED;
 }
 
 static int is_newer(const struct record *a, const struct record *b)
@@ -155,14 +143,12 @@ static const xmlNode *entries_of(const xmlNode *node_state)
 /* "pgsql", and "pgsql:0" as instances of a unique clone are recorded. */
 static int is_resource(const char *id, const char *name)
 {
-	size_t length = strlen(name);
+	const char *number =
+		vouch__text_behind(vouch__text_behind(id, name), ":");
 
-	if (!id || strncmp(id, name, length) != 0)
-		return 0;
-	if (id[length] == '\0')
-		return 1;
-	return id[length] == ':' && id[length + 1] != '\0' &&
-	       id[length + 1 + strspn(id + length + 1, "0123456789")] == '\0';
+	return vouch__text_equals(id, name) ||
+	       (number && number[0] != '\0' &&
+		vouch__consists_of(number, "0123456789"));
 }
 
 static void resource_read(const xmlNode *node_state, const char *resource,
@@ -225,11 +211,9 @@ static int pending_is_recorded(const xmlNode *cib)
 static int is_blank(const xmlNode *cib, const xmlNode *node_state,
 		    const char *resource)
 {
-	const char *expected = vouch__xml_text(node_state, "expected");
-
 	return (entries_of(node_state) ||
 		(!vouch__xml_first(node_state, "lrm") &&
-		 vouch__text_equals(expected, "down"))) &&
+		 vouch__xml_has(node_state, "expected", "down"))) &&
 	       !vouch__node_told(cib, node_state, "master-", resource).found &&
 	       !vouch__node_told(cib, node_state, VOUCH_NOTES_ATTRIBUTE,
 				 resource)

@@ -59,10 +59,10 @@ int vouch__cib_score_read(const xmlNode *cib, const char *resource,
 
 #define VOUCH_NOTES_ATTRIBUTE "vouch-noted-" /* and the resource's name */
 
-/* Reads the observations that each node has published, in the document's order.
- */
+/* Reads the observations that each node has published, in the document's order,
+ * into a struct vouch_notes_told. */
 void vouch__cib_notes_read(const xmlNode *cib, const char *resource,
-			   struct vouch_notes_told *published);
+			   void *answer);
 
 /* May the fencer fall back to a watchdog's timer, by a cluster property? */
 enum vouch_answer vouch__cib_watchdog_read(const xmlNode *cib);

@@ -31,6 +31,11 @@ const char *vouch__xml_text(const xmlNode *element, const char *name)
 	return NULL;
 }
 
+int vouch__xml_has(const xmlNode *element, const char *name, const char *value)
+{
+	return vouch__text_equals(vouch__xml_text(element, name), value);
+}
+
 static const xmlNode *element_from(const xmlNode *node, const char *name)
 {
 	while (node && !vouch__xml_is(node, name))
@@ -76,12 +81,9 @@ const xmlNode *vouch__xml_by_id(const xmlNode *root, const char *name,
 {
 	const xmlNode *element = id ? root : NULL;
 
-	for (; element; element = vouch__xml_walk(root, element)) {
-		const char *own = vouch__xml_text(element, "id");
-
-		if (own && vouch__xml_is(element, name) && strcmp(own, id) == 0)
-			break;
-	}
+	while (element && !(vouch__xml_is(element, name) &&
+			    vouch__xml_has(element, "id", id)))
+		element = vouch__xml_walk(root, element);
 	return element;
 }
 

@@ -13,6 +13,8 @@
 
 /* The attribute's text, NULL when it is missing or no plain text. */
 const char *vouch__xml_text(const xmlNode *element, const char *name);
+/* Returns true if the element has the attribute, with that value. */
+int vouch__xml_has(const xmlNode *element, const char *name, const char *value);
 /* The first child element of that name (NULL: any), the next such sibling. */
 const xmlNode *vouch__xml_first(const xmlNode *parent, const char *name);
 const xmlNode *vouch__xml_next(const xmlNode *sibling, const char *name);

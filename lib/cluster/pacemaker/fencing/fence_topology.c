@@ -262,20 +262,16 @@ static void node_inspect(const xmlNode *cib, const xmlNode *node,
 void vouch__cib_devices_read(const xmlNode *cib,
 			     struct vouch_fence_devices *devices)
 {
-	const xmlNode *node =
-		vouch__xml_descend(cib, "configuration", "nodes", "node", NULL);
+	const xmlNode *nodes = VOUCH_CIB_SECTION(cib, "nodes");
 
 	memset(devices, 0, sizeof(*devices));
 	devices->timer = VOUCH_NO;
-	if (!node)
+	if (!vouch__xml_first(nodes, "node"))
 		(void)resources_inspect(cib, NULL, devices);
-	for (; node; node = vouch__xml_next(node, "node")) {
-		const char *type = vouch__xml_text(node, "type");
-
-		/* No database runs there: other devices may be for those. */
-		if (!type || strcmp(type, "remote") != 0)
+	/* No database runs on a remote node: other devices may be for those. */
+	VOUCH_EACH_CHILD (node, nodes, "node")
+		if (!vouch__xml_has(node, "type", "remote"))
 			node_inspect(cib, node, devices);
-	}
 }
 
 enum vouch_answer

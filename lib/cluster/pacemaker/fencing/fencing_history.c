@@ -108,26 +108,22 @@ enum vouch_fencing_state vouch__fencing_state_of(int state)
 	}
 }
 
-static int is_human(const char *delegate)
-{
-	return strcmp(delegate, "a human") == 0;
-}
-
 /* Returns only what the entry itself shows of the executor. The rest follows
  * from a property, and an identity that changed with that would let an old
  * entry pass for a new one (P6-A1). */
-static const char *delegate_kind(const char *delegate)
+static const char *delegate_kind(enum vouch_executor executor)
 {
-	if (!delegate || !*delegate)
-		return "nobody";
-	return is_human(delegate) ? "human" : "node";
+	return executor == VOUCH_EXECUTOR_UNKNOWN
+		       ? "nobody"
+		       : vouch__name_of(&vouch__names_executor, executor);
 }
 
 enum vouch_executor vouch__fencing_executor_of(const char *delegate)
 {
 	if (!delegate || !*delegate)
 		return VOUCH_EXECUTOR_UNKNOWN;
-	return is_human(delegate) ? VOUCH_EXECUTOR_HUMAN : VOUCH_EXECUTOR_NODE;
+	return strcmp(delegate, "a human") == 0 ? VOUCH_EXECUTOR_HUMAN
+						: VOUCH_EXECUTOR_NODE;
 }
 
 /* Cut off by the death of the fencer that led it, and asked for again by the
@@ -149,7 +145,7 @@ static int entry_fill(struct entry *entry, const stonith_history_t *from)
 	fact->action = vouch__fencing_action_of(from->action);
 	fact->state = vouch__fencing_state_of(from->state);
 	fact->executor = vouch__fencing_executor_of(from->delegate);
-	entry->delegate = delegate_kind(from->delegate);
+	entry->delegate = delegate_kind(fact->executor);
 	entry->client = from->client;
 	if (from->completed > 0)
 		fact->completed_s = (uint64_t)from->completed;
@@ -167,13 +163,9 @@ static int is_pending(const struct entry *entry)
 	return entry->fact.state == VOUCH_FENCING_PENDING;
 }
 
-static int by_time(uint64_t a_s, uint64_t a_ns, uint64_t b_s, uint64_t b_ns)
+static int descending(uint64_t a, uint64_t b)
 {
-	if (a_s != b_s)
-		return a_s > b_s ? -1 : 1;
-	if (a_ns != b_ns)
-		return a_ns > b_ns ? -1 : 1;
-	return 0;
+	return (a < b) - (a > b);
 }
 
 /* Pending first, then newest first; the rest makes the order the same each
@@ -185,8 +177,9 @@ static int compare(const void *a_entry, const void *b_entry)
 	int rc = is_pending(b) - is_pending(a);
 
 	if (rc == 0)
-		rc = by_time(a->fact.completed_s, a->fact.completed_ns,
-			     b->fact.completed_s, b->fact.completed_ns);
+		rc = descending(a->fact.completed_s, b->fact.completed_s);
+	if (rc == 0)
+		rc = descending(a->fact.completed_ns, b->fact.completed_ns);
 	if (rc == 0)
 		rc = strcmp(a->target, b->target);
 	if (rc == 0)
@@ -255,7 +248,7 @@ enum vouch_error_code vouch__fencing_list_fill(
 	struct vouch_fencing_list *list, struct vouch_error *error)
 {
 	const stonith_history_t *from;
-	struct entry *entries;
+	VOUCH_OWNED(struct entry, entries) = NULL;
 	size_t count = 0;
 
 	memset(list, 0, sizeof(*list));
@@ -283,7 +276,6 @@ enum vouch_error_code vouch__fencing_list_fill(
 	qsort(entries, count, sizeof(*entries), compare);
 	ordinals_fill(entries, count);
 	list_fill(entries, count, list);
-	free(entries);
 	return VOUCH_OK;
 }
 

@@ -73,7 +73,7 @@ void vouch__corosync_keep(void)
 	kept.wanted = 1;
 }
 
-static cs_error_t quorum_open(quorum_handle_t *handle, uint32_t *type)
+static cs_error_t quorum_open(void)
 {
 	quorum_model_v1_data_t model = {
 		.model = QUORUM_MODEL_V1,
@@ -87,8 +87,6 @@ static cs_error_t quorum_open(quorum_handle_t *handle, uint32_t *type)
 					     &kept.quorum_type, NULL);
 		kept.has_quorum = rc == CS_OK;
 	}
-	*handle = kept.quorum;
-	*type = kept.quorum_type;
 	return rc;
 }
 
@@ -126,13 +124,11 @@ enum vouch_error_code vouch__corosync_ring_read(struct vouch_view *view,
 						struct vouch_error *error)
 {
 	struct notice notice = { .view = view };
-	quorum_handle_t handle;
-	uint32_t type;
-	cs_error_t rc = quorum_open(&handle, &type);
+	cs_error_t rc = quorum_open();
 
 	if (rc != CS_OK)
 		return unreachable(error, "quorum", rc);
-	rc = notice_await(handle, &notice);
+	rc = notice_await(kept.quorum, &notice);
 	quorum_close();
 	if (rc != CS_OK)
 		return unreachable(error, "quorum", rc);
@@ -141,7 +137,7 @@ enum vouch_error_code vouch__corosync_ring_read(struct vouch_view *view,
 					"the cluster has more than %d members",
 					VOUCH_NODES_MAX);
 	/* Without a quorum provider Corosync calls every partition quorate. */
-	if (type != QUORUM_SET)
+	if (kept.quorum_type != QUORUM_SET)
 		view->quorate = VOUCH_UNKNOWN;
 	return VOUCH_OK;
 }
@@ -173,21 +169,24 @@ static cs_error_t map_lookup(const void *map, const char *key, uint8_t *value)
 	return cmap_get_uint8(*(const cmap_handle_t *)map, key, value);
 }
 
+/* `otherwise` is the answer for a key that does not exist. */
+static enum vouch_answer answer_of(cs_error_t rc, int is_set,
+				   enum vouch_answer otherwise)
+{
+	if (rc == CS_OK)
+		return is_set ? VOUCH_YES : VOUCH_NO;
+	return rc == CS_ERR_NOT_EXIST ? otherwise : VOUCH_UNKNOWN;
+}
+
 /* UNKNOWN when it is no small number. */
 static enum vouch_answer flag_read(vouch__corosync_lookup *lookup,
 				   const void *map, const char *key,
 				   enum vouch_answer otherwise)
 {
 	uint8_t value = 0;
+	const cs_error_t rc = lookup(map, key, &value);
 
-	switch (lookup(map, key, &value)) {
-	case CS_OK:
-		return value ? VOUCH_YES : VOUCH_NO;
-	case CS_ERR_NOT_EXIST:
-		return otherwise;
-	default:
-		return VOUCH_UNKNOWN;
-	}
+	return answer_of(rc, value, otherwise);
 }
 
 /* Corosync turns it on at its start only; a reload changes the configured key and
@@ -197,14 +196,9 @@ static enum vouch_answer waits_for_all(vouch__corosync_lookup *lookup,
 {
 	uint8_t still = 0;
 
-	switch (lookup(map, "runtime.votequorum.wait_for_all_status", &still)) {
-	case CS_OK:
-		return VOUCH_YES;
-	case CS_ERR_NOT_EXIST:
-		return VOUCH_NO;
-	default:
-		return VOUCH_UNKNOWN;
-	}
+	return answer_of(
+		lookup(map, "runtime.votequorum.wait_for_all_status", &still),
+		1, VOUCH_NO);
 }
 
 /* What runs counts, not what is configured (P6-A1, rule 240). */
@@ -317,16 +311,11 @@ static enum vouch_answer seen_read(cmap_handle_t map, uint32_t id)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	uint32_t joined = 0;
+	cs_error_t rc;
 
 	VOUCH_PRINT(key, "runtime.members.%u.join_count", id);
-	switch (cmap_get_uint32(map, key, &joined)) {
-	case CS_OK:
-		return joined > 0 ? VOUCH_YES : VOUCH_NO;
-	case CS_ERR_NOT_EXIST:
-		return VOUCH_NO;
-	default:
-		return VOUCH_UNKNOWN;
-	}
+	rc = cmap_get_uint32(map, key, &joined);
+	return answer_of(rc, joined > 0, VOUCH_NO);
 }
 
 enum vouch_error_code vouch__corosync_seen_read(struct vouch_cluster_node *nodes,

@@ -80,13 +80,9 @@ static int byte_send(int line)
 /* 0: the other end is closed. */
 static int byte_await(int line)
 {
-	ssize_t got;
 	char byte;
 
-	do
-		got = recv(line, &byte, 1, 0);
-	while (got < 0 && errno == EINTR);
-	return got == 1;
+	return TEMP_FAILURE_RETRY(recv(line, &byte, 1, 0)) == 1;
 }
 
 static _Noreturn void work_do(vouch_work *work, const void *input,
@@ -129,14 +125,8 @@ static int answer_wait(int line, struct vouch_deadline deadline)
 {
 	struct pollfd wait = { .fd = line, .events = POLLIN };
 
-	for (;;) {
-		int rc = poll(&wait, 1, vouch__deadline_left_ms(deadline));
-
-		if (rc > 0)
-			return 1;
-		if (rc == 0 || errno != EINTR)
-			return 0;
-	}
+	return TEMP_FAILURE_RETRY(
+		       poll(&wait, 1, vouch__deadline_left_ms(deadline))) > 0;
 }
 
 /* Takes the answer's byte, which is there already. */

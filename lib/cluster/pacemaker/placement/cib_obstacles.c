@@ -373,8 +373,7 @@ static int is_colocated(const xmlNode *cib, const xmlNode *resource)
 
 	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
 			  "rsc_colocation")
-		if (vouch__text_equals(vouch__xml_text(constraint, "rsc"),
-				       id) ||
+		if (vouch__xml_has(constraint, "rsc", id) ||
 		    vouch__xml_by_id(constraint, "resource_ref", id))
 			return 1;
 	return 0;
@@ -396,8 +395,7 @@ static int is_stuck(const xmlNode *cib, const xmlNode *resource)
 static int is_held(const xmlNode *cib, const char *resource)
 {
 	VOUCH_EACH_RESOURCE (other, cib)
-		if (!vouch__text_equals(vouch__xml_text(other, "id"),
-					resource) &&
+		if (!vouch__xml_has(other, "id", resource) &&
 		    is_stuck(cib, other))
 			return 1;
 	return 0;

@@ -9,7 +9,6 @@
 #include <fnmatch.h>
 #include <libxml/parser.h>
 #include <sys/mman.h>
-#include <sys/stat.h>
 
 #include "cluster/pacemaker/cib/cib_read.h"
 #include "cluster/pacemaker/cib/cib_xml.h"
@@ -63,22 +62,13 @@ static int question_write(int file, xmlNode *cib)
 
 static xmlDoc *answer_read(int file)
 {
-	struct stat seen;
-	xmlDoc *answer = NULL;
-	void *text;
+	const off_t size = lseek(file, 0, SEEK_END);
 
-	if (fstat(file, &seen) != 0 || seen.st_size <= 0 ||
-	    seen.st_size > ANSWER_MAX)
+	if (size <= 0 || size > ANSWER_MAX || lseek(file, 0, SEEK_SET) != 0)
 		return NULL;
-	text = mmap(NULL, (size_t)seen.st_size, PROT_READ, MAP_PRIVATE, file,
-		    0);
-	if (text == MAP_FAILED)
-		return NULL;
-	answer = xmlReadMemory(text, (int)seen.st_size, NULL, NULL,
-			       XML_PARSE_NONET | XML_PARSE_NOERROR |
-				       XML_PARSE_NOWARNING);
-	(void)munmap(text, (size_t)seen.st_size);
-	return answer;
+	return xmlReadFd(file, NULL, NULL,
+			 XML_PARSE_NONET | XML_PARSE_NOERROR |
+				 XML_PARSE_NOWARNING);
 }
 
 /* The caller's to free; NULL: the scheduler did not answer. */
@@ -129,12 +119,11 @@ static void actions_read(const xmlNode *actions, const char *resource,
 			 const char *node, struct foreseen *foreseen)
 {
 	VOUCH_EACH_CHILD (action, actions, "rsc_action") {
-		const char *what = vouch__xml_text(action, "action");
 		const char *id = vouch__xml_text(action, "resource");
 
 		if (is_promoted_there(action, resource, node))
 			foreseen->promoted = 1;
-		else if (what && id && strcmp(what, "stop") == 0 &&
+		else if (id && vouch__xml_has(action, "action", "stop") &&
 			 !is_instance(id, resource) && !strchr(id, ':'))
 			VOUCH_PRINT(foreseen->stopped, "%s", id);
 	}
@@ -147,7 +136,7 @@ static void foresee(xmlNode *cib, const char *resource, const char *node,
 	const xmlNode *root = answer ? xmlDocGetRootElement(answer) : NULL;
 
 	memset(foreseen, 0, sizeof(*foreseen));
-	if (root && vouch__xml_is(root, "pacemaker-result")) {
+	if (vouch__xml_is(root, "pacemaker-result")) {
 		foreseen->answered = 1;
 		actions_read(vouch__xml_first(root, "actions"), resource, node,
 			     foreseen);
@@ -215,13 +204,10 @@ static void operations_add(struct cause *cause, const xmlNode *entry,
 {
 	const char *failed = vouch__xml_text(failure, "call-id");
 
-	VOUCH_EACH_CHILD (operation, entry, "lrm_rsc_op") {
-		const char *call = vouch__xml_text(operation, "call-id");
-
+	VOUCH_EACH_CHILD (operation, entry, "lrm_rsc_op")
 		if (operation == failure ||
-		    (call && failed && strcmp(call, failed) == 0))
+		    vouch__xml_has(operation, "call-id", failed))
 			part_add(cause, operation);
-	}
 }
 
 /* The attributes that count failures, of any operation:
@@ -235,12 +221,9 @@ static void counts_add(struct cause *cause, const xmlNode *state,
 
 	if (!VOUCH_FITS(name, "fail-count-%s#", id))
 		return;
-	VOUCH_EACH_CHILD (pair, set, "nvpair") {
-		const char *own = vouch__xml_text(pair, "name");
-
-		if (own && vouch__starts_with(own, name))
+	VOUCH_EACH_CHILD (pair, set, "nvpair")
+		if (vouch__text_behind(vouch__xml_text(pair, "name"), name))
 			part_add(cause, pair);
-	}
 }
 
 /* "vip_last_failure_0" */
@@ -258,10 +241,9 @@ static const xmlNode *failure_of(const xmlNode *entry)
 static void failures_find(struct causes *causes, const xmlNode *state,
 			  const char *node)
 {
-	const xmlNode *entry = vouch__xml_descend(state, "lrm", "lrm_resources",
-						  "lrm_resource", NULL);
-
-	for (; entry; entry = vouch__xml_next(entry, "lrm_resource")) {
+	VOUCH_EACH_CHILD (
+		entry, vouch__xml_descend(state, "lrm", "lrm_resources", NULL),
+		"lrm_resource") {
 		const xmlNode *failure = failure_of(entry);
 		const char *id = vouch__xml_text(entry, "id");
 		struct cause *cause;
@@ -319,12 +301,10 @@ static void colocations_find(struct causes *causes, const xmlNode *cib,
 	VOUCH_EACH_CHILD (constraint, VOUCH_CIB_SECTION(cib, "constraints"),
 			  "rsc_colocation") {
 		const char *id = vouch__xml_text(constraint, "id");
-		const char *follower = vouch__xml_text(constraint, "rsc");
 		const char *leader = vouch__xml_text(constraint, "with-rsc");
 		struct cause *cause;
 
-		if (!id || !follower || !leader || !clone ||
-		    strcmp(follower, clone) != 0)
+		if (!id || !leader || !vouch__xml_has(constraint, "rsc", clone))
 			continue;
 		cause = cause_new(causes);
 		VOUCH_PRINT(cause->what,
@@ -346,10 +326,9 @@ static void standby_find(struct causes *causes, const xmlNode *cib,
 					      "instance_attributes");
 
 	VOUCH_EACH_CHILD (pair, set, "nvpair") {
-		const char *name = vouch__xml_text(pair, "name");
 		struct cause *cause;
 
-		if (!name || strcmp(name, "standby") != 0)
+		if (!vouch__xml_has(pair, "name", "standby"))
 			continue;
 		cause = cause_new(causes);
 		VOUCH_PRINT(cause->what, "%s is in standby mode", node);

@@ -196,28 +196,22 @@ enum vouch_error_code vouch__pacemaker_score_set(struct vouch_cluster *cluster,
 	    is_same_score(&change.score, &seen))
 		return VOUCH_OK;
 	vouch__pacemaker_snapshot_end(cluster);
-	if (VOUCH_BUILD(change.name, error, "--promotion=%s", cluster->name) !=
-		    VOUCH_OK ||
-	    (!remove && VOUCH_BUILD(change.update, error, "--update=%d",
-				    score) != VOUCH_OK))
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(VOUCH_BUILD(change.name, error, "--promotion=%s",
+			      cluster->name));
+	if (!remove)
+		VOUCH_TRY(VOUCH_BUILD(change.update, error, "--update=%d",
+				      score));
 	return change_run(&change, deadline, error);
 }
 
-static enum vouch_error_code stickiness_read(const xmlNode *cib,
-					     const void *about, void *answer,
-					     struct vouch_error *error)
+static void stickiness_read(const xmlNode *cib, const char *name, void *answer)
 {
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	*(int *)answer = vouch__cib_stickiness_read(cib, cluster->name);
-	return VOUCH_OK;
+	*(int *)answer = vouch__cib_stickiness_read(cib, name);
 }
 
 const struct vouch_job vouch__observation_stickiness = {
 	"reading the resource's stickiness", sizeof(int),
-	.read = stickiness_read
+	.describe = stickiness_read
 };
 
 enum vouch_error_code
@@ -231,20 +225,9 @@ vouch__pacemaker_stickiness(struct vouch_cluster *cluster,
 
 /* --- the observations ----------------------------------------------------- */
 
-static enum vouch_error_code published_read(const xmlNode *cib,
-					    const void *about, void *published,
-					    struct vouch_error *error)
-{
-	const struct vouch_cluster *cluster = about;
-
-	(void)error;
-	vouch__cib_notes_read(cib, cluster->name, published);
-	return VOUCH_OK;
-}
-
 const struct vouch_job vouch__observation_notes = {
 	"reading the observations of the nodes",
-	sizeof(struct vouch_notes_told), .read = published_read
+	sizeof(struct vouch_notes_told), .describe = vouch__cib_notes_read
 };
 
 enum vouch_error_code vouch__pacemaker_notes(struct vouch_cluster *cluster,
@@ -265,7 +248,8 @@ static enum vouch_error_code notes_compare(const xmlNode *cib,
 	struct shown *shown = answer;
 	uint32_t i = 0;
 
-	VOUCH_TRY(published_read(cib, change->cluster, published, error));
+	(void)error;
+	vouch__cib_notes_read(cib, change->cluster->name, published);
 	while (i < published->count &&
 	       strcmp(published->by[i].node, change->cluster->node) != 0)
 		i++;

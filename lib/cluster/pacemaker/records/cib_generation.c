@@ -179,18 +179,15 @@ static int is_kind_of_promotion(const char *kind)
  * this one's, its ids could pass for records of this one, which all count. */
 static int is_id_of_neighbour(const char *id, const char *name)
 {
-	static const char *const own_kinds[] = { "grant-", "word-", "loss-",
-						 "upgrade-on-" };
 	const char *rest = vouch__text_behind(id, "vouch-");
 	const char *own =
 		vouch__text_behind(vouch__text_behind(rest, name), "-");
 
-	if (own && is_kind_of_promotion(own))
+	if (own &&
+	    (is_kind_of_promotion(own) ||
+	     vouch__starts_with_any(own, VOUCH_LIST("grant-", "word-", "loss-",
+						    "upgrade-on-"))))
 		return 0;
-	for (size_t i = 0; i < VOUCH_COUNT(own_kinds); i++) {
-		if (vouch__text_behind(own, own_kinds[i]))
-			return 0;
-	}
 	while (rest && (rest = strchr(rest, '-')) != NULL) {
 		if (is_kind_of_promotion(++rest))
 			return 1;
@@ -202,9 +199,8 @@ static int is_id_of_neighbour(const char *id, const char *name)
 static int has_its_record_alone(const xmlNode *set, const char *id)
 {
 	const xmlNode *pair = vouch__xml_first(set, NULL);
-	const char *name = pair ? vouch__xml_text(pair, "name") : NULL;
 
-	return name && strcmp(name, id) == 0 && !vouch__xml_next(pair, NULL);
+	return vouch__xml_has(pair, "name", id) && !vouch__xml_next(pair, NULL);
 }
 
 static int is_left_out(const xmlNode *element, const char *name)

@@ -33,6 +33,20 @@ static xmlNode *element_new(xmlNode *parent, const char *name)
 	return xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
 }
 
+/* Returns the root of a new document, or NULL. */
+static xmlNode *root_new(const char *name)
+{
+	xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
+	xmlNode *root =
+		document ? xmlNewNode(NULL, (const xmlChar *)name) : NULL;
+
+	if (root)
+		(void)xmlDocSetRootElement(document, root);
+	else
+		xmlFreeDoc(document);
+	return root;
+}
+
 static int value_add(xmlNode *set, const char *id, const char *value)
 {
 	char pair_id[VOUCH_RECORD_ID_SIZE + 8];
@@ -53,17 +67,11 @@ static int set_fill(xmlNode *set, const char *id, const char *value)
 
 xmlNode *vouch__record_element(const char *id, const char *value)
 {
-	xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
-	xmlNode *set;
+	xmlNode *set = root_new("cluster_property_set");
 
-	if (!document)
-		return NULL;
-	set = xmlNewNode(NULL, (const xmlChar *)"cluster_property_set");
-	if (set)
-		(void)xmlDocSetRootElement(document, set);
-	if (set_fill(set, id, value))
+	if (!set || set_fill(set, id, value))
 		return set;
-	xmlFreeDoc(document);
+	xmlFreeDoc(set->doc);
 	return NULL;
 }
 
@@ -77,20 +85,14 @@ static int number_set(xmlNode *element, const char *name, uint64_t value)
 
 xmlNode *vouch__update_element(uint64_t admin_epoch, const uint64_t *epoch)
 {
-	xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
-	xmlNode *cib =
-		document ? xmlNewNode(NULL, (const xmlChar *)"cib") : NULL;
-	xmlNode *section = NULL;
+	xmlNode *cib = root_new("cib");
 
-	if (cib) {
-		(void)xmlDocSetRootElement(document, cib);
-		section = element_new(cib, "configuration");
-	}
-	if (section && element_new(section, "crm_config") &&
-	    number_set(cib, "admin_epoch", admin_epoch) &&
-	    (!epoch || number_set(cib, "epoch", *epoch)))
+	if (!cib ||
+	    (element_new(element_new(cib, "configuration"), "crm_config") &&
+	     number_set(cib, "admin_epoch", admin_epoch) &&
+	     (!epoch || number_set(cib, "epoch", *epoch))))
 		return cib;
-	xmlFreeDoc(document);
+	xmlFreeDoc(cib->doc);
 	return NULL;
 }
 
@@ -131,10 +133,9 @@ static int is_of_another(const char *rest)
 static const char *record_text(const xmlNode *set, const char *id)
 {
 	const xmlNode *pair = vouch__xml_first(set, NULL);
-	const char *name = vouch__xml_text(pair, "name");
 
 	if (!vouch__xml_is(pair, "nvpair") || vouch__xml_next(pair, NULL) ||
-	    !name || strcmp(name, id) != 0)
+	    !vouch__xml_has(pair, "name", id))
 		return NULL;
 	return vouch__xml_text(pair, "value");
 }
@@ -326,9 +327,7 @@ int vouch__cib_record_find(const xmlNode *cib, const char *id,
 	*text = NULL;
 	VOUCH_EACH_CHILD (set, VOUCH_CIB_SECTION(cib, "crm_config"),
 			  "cluster_property_set") {
-		const char *own = vouch__xml_text(set, "id");
-
-		if (!own || strcmp(own, id) != 0)
+		if (!vouch__xml_has(set, "id", id))
 			continue;
 		places++;
 		*text = record_text(set, id);

@@ -300,8 +300,12 @@ enum vouch_error_code vouch__pacemaker_named(struct vouch_cluster *cluster,
 					     char text[VOUCH_NAMED_SIZE],
 					     struct vouch_error *error)
 {
-	const struct vouch_record record = { &vouch__named_type, cluster, name,
-					     NULL, "reading a CIB record" };
+	static const struct vouch_job job = { "reading a CIB record",
+					      VOUCH_RECORD_SIZE,
+					      .read = vouch__record_text_read,
+					      .reads_only_records = 1 };
+	const struct vouch_record record = { &vouch__named_type, cluster,
+					     .key = name };
 
 	if (strcmp(name, VOUCH_NAMED_SITES) == 0)
 		return vouch__observe(cluster, &vouch__observation_sites, text,
@@ -310,7 +314,7 @@ enum vouch_error_code vouch__pacemaker_named(struct vouch_cluster *cluster,
 		return vouch__observe_recent(cluster,
 					     &vouch__observation_new_history,
 					     text, deadline, error);
-	return vouch__record_read(&record, text, deadline, error);
+	return vouch__job_run(cluster, &job, &record, text, deadline, error);
 }
 
 enum vouch_error_code vouch__pacemaker_named_set(struct vouch_cluster *cluster,

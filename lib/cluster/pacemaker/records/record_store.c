@@ -277,16 +277,3 @@ enum vouch_error_code vouch__record_text_read(const xmlNode *cib,
 	return vouch__build(answer, VOUCH_RECORD_SIZE, error, "%s",
 			    places ? text : "");
 }
-
-enum vouch_error_code vouch__record_read(const struct vouch_record *record,
-					 char text[VOUCH_RECORD_SIZE],
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
-{
-	const struct vouch_job job = { record->what, VOUCH_RECORD_SIZE,
-				       .read = vouch__record_text_read,
-				       .reads_only_records = 1 };
-
-	return vouch__job_run(record->cluster, &job, record, text, deadline,
-			      error);
-}

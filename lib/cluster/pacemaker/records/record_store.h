@@ -58,11 +58,6 @@ vouch__record_begin(const struct vouch_record *record,
 		    struct vouch_deadline deadline,
 		    struct vouch_worker **worker, struct vouch_error *error);
 /* Reads the record's text, which is empty if the CIB has no such record. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__record_read(const struct vouch_record *record,
-		   char text[VOUCH_RECORD_SIZE], struct vouch_deadline deadline,
-		   struct vouch_error *error);
-/* Does the same in a CIB at hand. */
 vouch_cib_reader vouch__record_text_read;
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__record_id(const struct vouch_record *record,

@@ -3,7 +3,6 @@
  * with what the server needs and with what vouch pins. */
 #include <fcntl.h>
 #include <ctype.h>
-#include <dirent.h>
 #include <sys/stat.h>
 
 #include "common/file_system.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file parses timeline history files, lists those in pg_wal, and
  * removes those that no WAL needs any more. */
-
 #include "common/file_system.h"
 #include "common/log_line.h"
 #include "engines/postgresql/datadir/datadir.h"
