@@ -31,7 +31,6 @@ enum vouch_error_code vouch__context_open(struct vouch_context *context,
 					  struct vouch_error *error)
 {
 	void (*progress)(const char *) = context->progress;
-	enum vouch_error_code code;
 
 	memset(context, 0, sizeof(*context));
 	context->progress = progress;
@@ -46,16 +45,10 @@ enum vouch_error_code vouch__context_open(struct vouch_context *context,
 		if (!context->cluster_ops)
 			return error ? error->code : VOUCH_E_CONFIG;
 	}
-	code = vouch__state_prepare(config, error);
-	if (code == VOUCH_OK)
-		code = vouch__privilege_lower(config, error);
-	if (code == VOUCH_OK)
-		code = vouch__journal_open(config, writable, &context->journal,
-					   error);
-	if (code != VOUCH_OK) {
-		context->journal = NULL;
-		return code;
-	}
+	VOUCH_TRY(vouch__state_prepare(config, error));
+	VOUCH_TRY(vouch__privilege_lower(config, error));
+	VOUCH_TRY(vouch__journal_open(config, writable, &context->journal,
+				      error));
 	if (context->cluster_ops)
 		cluster_open(context, deadline);
 	vouch__questions_begin(context->engine);
