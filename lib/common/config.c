@@ -28,6 +28,7 @@ enum value_type {
 typedef enum vouch_error_code value_parser(struct vouch_config *config,
 					   const char *value,
 					   struct vouch_error *error);
+/* These functions are defined below the table that names them. */
 static value_parser addresses_parse, agents_parse, cascade_parse, command_parse,
 	commit_timeout_parse, k_parse, rate_parse, size_parse, sslmode_parse,
 	time_parse;
