@@ -93,7 +93,7 @@ enum cli_status cmd_contract(struct cli *cli, int argc, char **argv)
 
 static enum cli_status member_usage(void)
 {
-	return cli_misuse("usage: vouch member add NODE=ADDRESS\n"
+	return cli_misuse("usage: vouch member add NODE[=ADDRESS]\n"
 			  "       vouch member remove NODE\n"
 			  "       vouch member move NODE=NEW_ADDRESS\n");
 }
@@ -106,23 +106,24 @@ enum cli_status cmd_member(struct cli *cli, int argc, char **argv)
 	char text[VOUCH_NAME_SIZE + VOUCH_HOST_SIZE + 16];
 	const char *verb = argc == 2 ? argv[0] : "";
 	enum vouch_error_code code;
-	int has_address;
+	const int has_address = argc == 2 && strchr(argv[1], '=');
 
 	if (strcmp(verb, "add") == 0)
-		options.verb = VOUCH_MEMBER_ADD;
-	else if (strcmp(verb, "remove") == 0)
+		options.verb = cli->invite || !has_address ? VOUCH_MEMBER_INVITE
+							   : VOUCH_MEMBER_ADD;
+	else if (strcmp(verb, "remove") == 0 && !has_address && !cli->invite)
 		options.verb = VOUCH_MEMBER_REMOVE;
-	else if (strcmp(verb, "move") == 0)
+	else if (strcmp(verb, "move") == 0 && has_address && !cli->invite)
 		options.verb = VOUCH_MEMBER_MOVE;
 	else
 		return member_usage();
-	has_address = options.verb != VOUCH_MEMBER_REMOVE;
-	if ((strchr(argv[1], '=') != NULL) != has_address ||
-	    !VOUCH_FITS(text, "%s%s", argv[1], has_address ? "" : "=none"))
+	if (!VOUCH_FITS(text, "%s%s", argv[1], has_address ? "" : "=none"))
 		return member_usage();
 	if (vouch__config_member_parse(&options.member, text, &error) !=
 	    VOUCH_OK)
 		return cli_fail(cli, &error);
+	if (!has_address)
+		options.member.host[0] = '\0';
 	CLI_TRY(site_holder_configure(cli, NULL));
 	code = vouch__member_change(&cli->call, &options, &result, &error);
 	return finish(cli, code, &result, &error);

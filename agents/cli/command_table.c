@@ -421,20 +421,23 @@ const struct cli_command cli_commands[] = {
 		.group = PLANNED,
 		.run = cmd_member,
 		.arguments =
-			"add NODE=ADDRESS | remove NODE | move NODE=ADDRESS",
+			"add NODE[=ADDRESS] | remove NODE | move NODE=ADDRESS",
 		.help = "add or remove a member, or change its address",
 		.more = "Run this command as root on the primary. Before it "
 			"adds or removes a member, it shows its plan and asks "
 			"for confirmation.\n"
-			"- 'add' makes NODE a member. NODE must be online in "
-			"Pacemaker, and needs a base backup of the database.\n"
+			"- 'add NODE' prints a join token for a node that is "
+			"online in Pacemaker. 'vouch join' on NODE then makes "
+			"it a synchronous standby.\n"
+			"- 'add NODE=ADDRESS' adds a node that already has a "
+			"standby's data directory.\n"
 			"- 'remove' takes NODE out of the synchronous "
 			"replication contract, and then stops its server.\n"
 			"- 'move' changes the address of NODE.\n\n"
 			"Without the server module, adding or removing a "
 			"member restarts the primary. If "
 			"the command is interrupted, run it again.",
-		.example = "vouch member add n4=10.0.0.4",
+		.example = "vouch member add n4",
 		.yes = "the change is complete",
 		.no = "refused",
 	},
@@ -1037,9 +1040,9 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "invite",
-		.commands = "setup",
+		.commands = "setup member",
 		.help = "print a join token for a new machine, even if all "
-			"nodes have joined",
+			"nodes have joined, or with add NODE=ADDRESS",
 		FLAG(invite),
 	},
 	{

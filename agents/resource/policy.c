@@ -2,7 +2,17 @@
 /* The background job "policy" takes the steps that the administrator has
  * left to vouch. */
 #include "commands/policies.h"
+#include "resource/parameters.h"
 #include "resource/policy_start.h"
+
+/* The changes of the members exclude each other with a lock on that file. */
+static void primary_tend(struct vouch_call *call)
+{
+	vouch__contract_by_policy(call);
+	if (agent_config_path(call->config.name, call->config_used, NULL) ==
+	    VOUCH_OK)
+		vouch__additions_complete(call);
+}
 
 void agent_policy(struct agent *agent)
 {
@@ -17,5 +27,5 @@ void agent_policy(struct agent *agent)
 	else if (agent_is_to_rejoin(agent))
 		vouch__rejoin_by_policy(call);
 	else if (agent_has_marker(agent))
-		vouch__contract_by_policy(call);
+		primary_tend(call);
 }

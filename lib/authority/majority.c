@@ -132,7 +132,7 @@ enum vouch_error_code vouch__member_lists_choose(
 	struct vouch_member_lists *lists = &grant->lists;
 	char wanted[VOUCH_MEMBER_IDS_SIZE] = "";
 	struct vouch_member_set before;
-	struct vouch_removal removal;
+	struct vouch_leaver removal;
 	int names_new = 0;
 
 	if (!context->cluster)

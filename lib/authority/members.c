@@ -2,8 +2,9 @@
 #include "authority/members.h"
 
 #include "common/os/ping.h"
-#include "engines/engine.h"
+#include "engines/engine_admin.h"
 #include "records/authority/contract_file.h"
+#include "records/sites/sites.h"
 #include "storage/state_file.h"
 
 /* As the parameter spells them. */
@@ -12,11 +13,13 @@ enum { LIST_SIZE = VOUCH_NODES_MAX * VOUCH_MEMBER_TEXT_SIZE };
 struct noted {
 	char present[LIST_SIZE]; /* Pacemaker's list */
 	char former[LIST_SIZE];	 /* nodes that were on it */
+	int is_new;		 /* pg_hba.conf is that of an earlier list */
 };
 
 static VOUCH_TABLE(shape, noted,
 	VOUCH_FIELD(noted, present, "members", NAME),
 	VOUCH_FIELD(noted, former, "former", NAME),
+	VOUCH_OPTIONAL(noted, is_new, "new", MARK),
 );
 
 static void member_add(char text[LIST_SIZE], const struct vouch_member *member)
@@ -239,7 +242,7 @@ static void former_add(const struct vouch_config *config,
 
 static void note(const struct vouch_config *config, const struct noted *noted)
 {
-	struct noted now = { "", "" };
+	struct noted now = { "", "", 0 };
 	struct hold hold;
 
 	present_text(config, now.present);
@@ -252,6 +255,9 @@ static void note(const struct vouch_config *config, const struct noted *noted)
 	if (strcmp(now.present, noted->present) == 0 &&
 	    strcmp(now.former, noted->former) == 0)
 		return;
+	now.is_new =
+		noted->is_new || (noted->present[0] != '\0' &&
+				  strcmp(now.present, noted->present) != 0);
 	/* A list that cannot be written now is written by the next action. */
 	(void)!vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &now,
 				  VOUCH_IGNORED);
@@ -310,6 +316,27 @@ void vouch__members_settle(struct vouch_config *config)
 	if (is_noted)
 		kept_add_from(config, &noted);
 	vouch__members_locate(config);
+}
+
+/* With two sites, `vouch site tend` writes these lines. If the list changes
+ * meanwhile, the next action finds that the stored list is outdated. */
+enum vouch_error_code vouch__members_admit(const struct vouch_config *config,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	char present[LIST_SIZE];
+	struct noted noted;
+
+	present_text(config, present);
+	if (!noted_read(config, &noted) || !noted.is_new ||
+	    strcmp(present, noted.present) != 0 ||
+	    vouch__sites_are_known(config))
+		return VOUCH_OK;
+	VOUCH_TRY(
+		vouch__admin_of(config)->access_renew(config, deadline, error));
+	noted.is_new = 0;
+	return vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &noted,
+				  error);
 }
 
 /* --- a contract that does not fit the list -------------------------------- */

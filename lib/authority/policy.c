@@ -175,6 +175,17 @@ int vouch__policy_has_revoked(const struct vouch_config *config,
 		     : live.revoked[0] != '\0');
 }
 
+int vouch__policy_omits(const struct vouch_config *config, const char *name)
+{
+	struct vouch_terms terms;
+
+	vouch__terms_of_config(config, &terms);
+	return vouch__listed_member(config, name) &&
+	       strcmp(name, config->node) != 0 &&
+	       !vouch__terms_has(&terms, name) &&
+	       !vouch__policy_has_revoked(config, name);
+}
+
 int vouch__policy_revokes(const struct vouch_config *config)
 {
 	return vouch__policy_has_revoked(config, NULL) ||

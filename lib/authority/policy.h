@@ -63,6 +63,9 @@ static inline int vouch__policy_has_lowered(const struct vouch_config *config)
  * or with NULL any name. That includes an unfinished revocation or return. */
 int vouch__policy_has_revoked(const struct vouch_config *config,
 			      const char *name);
+/* On the primary: returns true if that listed standby is not in the contract,
+ * and the policy has not revoked it. */
+int vouch__policy_omits(const struct vouch_config *config, const char *name);
 /* Returns true if absent_standby=revoke applies to this primary. */
 int vouch__policy_revokes(const struct vouch_config *config);
 /* Finds the synchronous set that should replace `now`. Returns the kind of that

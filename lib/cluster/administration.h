@@ -70,6 +70,7 @@ enum vouch_site_verb {
 	VOUCH_SITE_PREPARE,
 	VOUCH_SITE_RAISE_LIMIT, /* see struct vouch_action_limit */
 	VOUCH_SITE_HOLD,	/* the node is unjoined again */
+	VOUCH_SITE_ENLIST,	/* the same, and the clone has room for it */
 	VOUCH_SITE_ADMIT,	/* the node has joined */
 	/* The database waits no more, and vouch's agent runs it. */
 	VOUCH_SITE_HAND_OVER,
@@ -83,6 +84,7 @@ struct vouch_site_change {
 	const struct vouch_parameter_list *parameters;
 	const char *former_path; /* a foreign resource is kept there first */
 	const char *addresses[VOUCH_CLIENT_KINDS]; /* NULL: not that one */
+	uint32_t member_count;			   /* with the enlisted node */
 };
 
 /* --- removal -------------------------------------------------------------- */

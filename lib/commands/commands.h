@@ -85,13 +85,15 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__contract_set(
 
 enum vouch_member_verb {
 	VOUCH_MEMBER_ADD,
+	VOUCH_MEMBER_INVITE,   /* lists the node, and issues a join token */
+	VOUCH_MEMBER_COMPLETE, /* by the agent, after that node's join */
 	VOUCH_MEMBER_REMOVE,
 	VOUCH_MEMBER_MOVE
 };
 
 struct vouch_member_options {
 	enum vouch_member_verb verb;
-	struct vouch_member member; /* to remove a member, its name is enough */
+	struct vouch_member member; /* the host is empty if none was given */
 	const char *k; /* --k; NULL: derived from the present contract */
 };
 

@@ -15,6 +15,8 @@ void vouch__contract_by_policy(struct vouch_call *call);
  * restart. This runs in a notification, and never waits for Pacemaker. */
 void vouch__contract_lower_early(struct vouch_call *call,
 				 struct vouch_deadline deadline);
+/* On the primary: adds the invited nodes that have joined to the contract. */
+void vouch__additions_complete(struct vouch_call *call);
 /* Rejoins this diverged node, or completes a rejoin that the policy began. */
 void vouch__rejoin_by_policy(struct vouch_call *call);
 /* Has a primary replaced whose commits have been blocked for too long, if a

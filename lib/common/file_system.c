@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
+#include "common/descriptor.h"
 #include "common/privilege.h"
 #include "common/program.h"
 
@@ -275,9 +276,22 @@ int vouch__block_is_there(const char *path, const char *lines)
 	return is_there;
 }
 
+/* A command and the agent may write the same lines at the same time. */
+static int turn_await(const char *path)
+{
+	const struct vouch_deadline patience = vouch__deadline_in(5000);
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+
+	while (fd >= 0 && !vouch__descriptor_lock(fd) &&
+	       vouch__wait(patience, 50))
+		;
+	return fd;
+}
+
 enum vouch_error_code vouch__block_write(const char *path, const char *lines,
 					 int at_top, struct vouch_error *error)
 {
+	VOUCH_OWNED_FD(lock) = turn_await(path);
 	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
 	VOUCH_OWNED_TEXT(new) = NULL;
 	const char *old = text ? text : "";

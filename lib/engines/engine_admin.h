@@ -32,6 +32,7 @@ struct vouch_engine_admin {
 	__typeof__(vouch__pg_member_senders_end) *member_senders_end;
 	/* Drops the slot of a former member. */
 	__typeof__(vouch__pg_slot_forget) *slot_forget;
+	__typeof__(vouch__pg_access_renew) *access_renew;
 
 	/* --- switchover and reload ---------------------------------------- */
 

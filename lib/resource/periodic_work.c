@@ -259,12 +259,11 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	/* The readiness report uses the same logins. */
 	vouch__questions_begin(agent->engine);
 	code = agent_context_open(agent, &context, &error);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK) {
 		agent->engine->history_files_prune(&agent->config);
-	if (code == VOUCH_OK)
 		(void)vouch__history_settle(&context, agent->deadline);
-	if (code == VOUCH_OK)
 		code = vouch__follow_fencing(&context, agent->deadline, &error);
+	}
 	/* A paused primary has missed the notification of its successor. */
 	if (code == VOUCH_OK && agent_has_marker(agent))
 		code = vouch__follow_grants(&context, agent->deadline, &error);
@@ -275,6 +274,8 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 		agent_upgrade_answer(agent, &context);
 		if (agent_site_hear(agent, &context))
 			agent_site_request(agent);
+		AGENT_WARN(vouch__members_admit(&agent->config, agent->deadline,
+						&warning));
 	}
 	vouch__context_close(&context);
 	checks_publish(agent, 1);

@@ -56,6 +56,13 @@ void agent_policy_keep(struct agent_run *run)
 		agent_job_request(AGENT_JOB_POLICY);
 	else
 		vouch__policy_refusal_note(run->config, "");
+	/* vouch member add may have left a change of the contract to the job.
+	 */
+	VOUCH_EACH (stream, run->local.streams, run->local.stream_count)
+		if (run->local.state == VOUCH_RUN_WRITABLE &&
+		    stream->streaming == VOUCH_YES &&
+		    vouch__policy_omits(run->config, stream->name))
+			agent_job_request(AGENT_JOB_POLICY);
 }
 
 void agent_stop_expect(struct agent_run *run)

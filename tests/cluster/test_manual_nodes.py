@@ -38,11 +38,7 @@ def acknowledge(it: Lab, k: int, standbys: int) -> bool:
 
 
 def add(report: Report, it: Lab) -> None:
-    members, allow, invite, joining, member = commands("add-or-remove-nodes.md", "Add a node")
-    step(report, it, ("n1",), members)
-    step(report, it, NODES[1:], allow)
-    invite_and_join(report, it, "n4", invite, joining)
-    step(report, it, ("n1",), member)
+    invite_and_join(report, it, "n4", *commands("add-or-remove-nodes.md", "Add a node"))
     report.check("add: each commit waits for two of three standbys", it.becomes(lambda: acknowledge(it, 2, 3)))
 
 
@@ -71,7 +67,6 @@ def remove(report: Report, it: Lab) -> None:
 
 def procedures(report: Report) -> None:
     with fresh_lab("mn", "--nodes", "4") as it:
-        step(report, it, ("n4",), STOP)
         it.sql("n1", "create table orders as select 1 as id")
         token = scripted(it, "n1", "setup", "--members=n1=10.86.0.11 n2=10.86.0.12 n3=10.86.0.13")["word"]
         for node in NODES[1:]:

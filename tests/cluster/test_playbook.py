@@ -46,6 +46,7 @@ def boot(it, folder, system):
 class Playbook:
     def __init__(self, it, folder, repository):
         self.it, self.inner, self.folder, self.log, self.seen = it, vouchlab.lab.Lab(it.name), folder, "", set()
+        self.hosts = dict(HOSTS)
         self.secrets = {self.inner.password, secrets.token_hex(8)}
         with open(folder + "/.ansible.cfg", "w", encoding="utf-8") as out:
             out.write("[defaults]\ninternal_poll_interval = 0.05\ntimeout = 60\n")
@@ -76,7 +77,7 @@ class Playbook:
 
     def run(self, *options, fails=False, until=None, **changes):
         """Returns the hosts that it changed. It is killed when the task `until` begins."""
-        hosts = {name: {"ansible_host": self.inner.address(node), "board": self.inner.controller_address(node)} for node, name in HOSTS.items()}
+        hosts = {name: {"ansible_host": self.inner.address(node), "board": self.inner.controller_address(node)} for node, name in self.hosts.items()}
         with open(self.folder + "/inventory.yml", "w", encoding="utf-8") as out:
             json.dump({"database": {"hosts": hosts, "vars": {**self.variables, **changes}}}, out)
         typed = command("setup.md", "Build the cluster with one command", "ansible-playbook").replace("inventory.yml", out.name)
@@ -209,7 +210,27 @@ def verify(report, it, book):
                  not any(secret in seen for secret in book.secrets), [secret in seen for secret in book.secrets])
 
 
-def playbook(report):
+def add_host(report, it, book):
+    """The new host comes first in the inventory, where Ansible runs the tasks that are needed only once."""
+    del book.hosts["n3"]
+    report.check("new host: the playbook builds a cluster of two hosts", len(book.run()) == 2)
+    book.inner.options.update(database=True, postgresql=int(it.on("n1", "ls", "/etc/postgresql").stdout))
+    book.inner.save()
+    started = it.sql("n1", "select pg_postmaster_start_time()")
+    book.hosts = {"n3": HOSTS["n3"], **book.hosts}
+    book.run()
+    report.check("new host: the next run makes it a synchronous standby, and restarts no primary",
+                 it.sql("n1", "select count(*) from pg_stat_replication where sync_state = 'quorum'") == "2" and
+                 it.sql("n1", "select pg_postmaster_start_time()") == started)
+    report.check("new host: it has a fence device, the settings and the hooks",
+                 "fence-n3" in it.on("n1", "stonith_admin", "--list", "n3").stdout and book.shown("show work_mem") == {"5MB"} and
+                 book.everywhere("ls /etc/vouch/pgsql.hooks") == {"note\nobsolete"})
+    report.check("new host: another run changes nothing", book.run() == [])
+    report.check("new host: no password and no join token is in Ansible's output or a process title",
+                 len(book.secrets) > 2 and not any(secret in "".join(book.seen) for secret in book.secrets))
+
+
+def on_bare_machines(report, *steps):
     contrib("packages-install", TOP + "/contrib/lab/packages-systemd", TOP + "/contrib/ansible/packages")
     system = subprocess.run([HERE + "/ansible/bare-system", SUITE], stdout=subprocess.PIPE, text=True, check=False)
     if system.returncode == 77 or not nspawn.hierarchy():
@@ -224,10 +245,18 @@ def playbook(report):
         try:
             boot(it, folder, system.stdout.strip())
             book = Playbook(it, folder, os.environ.get("VOUCH_REPOSITORY", packages))
-            for step in build, repeat, dry_run, load_start, change, reject, resume, prove, power_cut, verify:
+            for step in steps:
                 step(report, it, book)
         finally:
             updown.take_down(vouchlab.lab.Lab(it.name))
+
+
+def playbook(report):
+    on_bare_machines(report, build, repeat, dry_run, load_start, change, reject, resume, prove, power_cut, verify)
+
+
+def new_host(report):
+    on_bare_machines(report, add_host)
 
 
 def fencing_apply(file, devices, watchdog):
@@ -273,4 +302,4 @@ def recipes(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"recipes": recipes, "playbook": playbook}))
+    sys.exit(main({"recipes": recipes, "playbook": playbook, "new_host": new_host}))

@@ -8,8 +8,8 @@ enum { CONNECTS_MS = 30000 };
 
 /* --- the options ---------------------------------------------------------- */
 
-static enum vouch_error_code k_parse(const char *text, int *k,
-				     struct vouch_error *error)
+enum vouch_error_code contract_k_parse(const char *text, int *k,
+				       struct vouch_error *error)
 {
 	char *end;
 	long value;
@@ -73,7 +73,7 @@ enum vouch_error_code contract_wanted_parse(struct contract_setting *it)
 					"--method takes any or first, not "
 					"'%.40s'",
 					options->method);
-	VOUCH_TRY(k_parse(options->k, &terms->k, error));
+	VOUCH_TRY(contract_k_parse(options->k, &terms->k, error));
 	if (options->members)
 		VOUCH_TRY(members_parse(&all, options->members, terms, error));
 	return vouch__terms_check(&all, terms, error);

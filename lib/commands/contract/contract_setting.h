@@ -72,6 +72,8 @@ contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
 
 /* --- contract_plan.c ------------------------------------------------------ */
 
+VOUCH_MUST_CHECK enum vouch_error_code
+contract_k_parse(const char *text, int *k, struct vouch_error *error);
 /* Fills facts.wanted from the options. */
 VOUCH_MUST_CHECK enum vouch_error_code
 contract_wanted_parse(struct contract_setting *it);

@@ -8,21 +8,31 @@
  * the contract and from the grant's list, then stopped, and then removed from
  * the member list. Each step is recorded in the contract or in the resource, so
  * the command can be repeated after a kill.
+ *
+ * A node without the database gets a join token instead. A record in the CIB
+ * then lets the primary's agent change the contract after the node's join.
  */
 #include "authority/members.h"
 #include "authority/policy.h"
 #include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
+#include "commands/policies.h"
 #include "commands/progress_wait.h"
+#include "commands/setup/setup.h"
+#include "common/os/ping.h"
+#include "common/privilege.h"
 #include "engines/engine_admin.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/member_lists.h"
+#include "records/peers/testimony.h"
 #include "storage/state_directory.h"
+#include "summary/obstacle_text.h"
+#include "summary/phrases.h"
 
 enum {
 	QUERY_MS = 30000,
 	FOLLOW_MS = 60000,
-	LIST_SIZE = VOUCH_NODES_MAX * VOUCH_MEMBER_TEXT_SIZE,
+	LIST_SIZE = (VOUCH_NODES_MAX + 1) * VOUCH_MEMBER_TEXT_SIZE,
 };
 
 struct change {
@@ -39,11 +49,17 @@ struct change {
 	int stays;	/* the node is a member afterwards */
 	int is_live;	/* the plan has no restart of the primary */
 	const char *k;
+	struct vouch_addition addition;
+	char record[2 * VOUCH_NAME_SIZE]; /* its name in the CIB */
 	int first_k; /* as configured, for the first contract */
 	char list[LIST_SIZE];
+	struct vouch_terms terms; /* as they shall be */
 	struct vouch_contract_result *result;
 	struct vouch_error error;
 };
+
+#define REFUSE(it, ...)                                                        \
+	vouch__error_set(&(it)->error, VOUCH_E_STATE, __VA_ARGS__)
 
 static enum vouch_error_code cluster_open(struct change *it)
 {
@@ -65,34 +81,28 @@ static enum vouch_error_code cluster_open(struct change *it)
 
 /* --- the member list ------------------------------------------------------ */
 
-static enum vouch_error_code list_add(struct change *it,
-				      const struct vouch_member *member)
+static void list_add(struct change *it, const struct vouch_member *member)
 {
-	const size_t used = strlen(it->list);
 	char text[VOUCH_MEMBER_TEXT_SIZE];
 
 	vouch__member_text(member, text);
-	return vouch__build(it->list + used, sizeof(it->list) - used,
-			    &it->error, "%s%s", used > 0 ? " " : "", text);
+	vouch__append(it->list, sizeof(it->list), " ", "%s", text);
 }
 
 /* Builds the list as it shall be. */
-static enum vouch_error_code list_make(struct change *it)
+static void list_make(struct change *it)
 {
 	const struct vouch_config *config = it->config;
 
 	it->list[0] = '\0';
-	for (uint32_t i = 0; i + config->kept_count < config->member_count;
-	     i++) {
-		const struct vouch_member *member = &config->members[i];
-
+	VOUCH_EACH (member, config->members,
+		    config->member_count - config->kept_count)
 		if (strcmp(member->name, it->member.name) != 0)
-			VOUCH_TRY(list_add(it, member));
+			list_add(it, member);
 		else if (it->stays)
-			VOUCH_TRY(list_add(it, &it->member));
-	}
-	return it->stays && !it->is_listed ? list_add(it, &it->member)
-					   : VOUCH_OK;
+			list_add(it, &it->member);
+	if (it->stays && !it->is_listed)
+		list_add(it, &it->member);
 }
 
 /* A list that the agents refuse would leave the database without a primary. */
@@ -100,7 +110,7 @@ static enum vouch_error_code list_check(struct change *it)
 {
 	VOUCH_LOCAL(struct vouch_config, trial);
 
-	VOUCH_TRY(list_make(it));
+	list_make(it);
 	*trial = *it->config;
 	return vouch__config_members_set(trial, it->list, &it->error);
 }
@@ -152,9 +162,10 @@ static int list_is_due(void *state, char *text)
 
 	return it->is_listed != it->stays &&
 	       vouch__step_due(text,
-			       it->stays ? "Add %s to the member list."
-					 : "Remove %s from the member list.",
-			       it->member.name);
+			       "%s %s %s the member list. Each member then "
+			       "renews vouch's lines in pg_hba.conf.",
+			       it->stays ? "Add" : "Remove", it->member.name,
+			       it->stays ? "to" : "from");
 }
 
 static enum vouch_error_code list_set(void *state)
@@ -163,7 +174,7 @@ static enum vouch_error_code list_set(void *state)
 
 	if (!it->stays)
 		VOUCH_TRY(first_k_fit(it));
-	VOUCH_TRY(list_make(it));
+	list_make(it);
 	VOUCH_TRY(it->context.cluster_ops->parameter_set(
 		it->context.cluster, it->deadline, "members", it->list,
 		&it->error));
@@ -175,6 +186,10 @@ static enum vouch_error_code list_set(void *state)
 }
 
 #define LIST_LABEL "updating the member list on all nodes"
+/* clang-format off */
+#define STEP_LIST \
+	{ .name = "list", .is_due = list_is_due, .run = list_set, .label = LIST_LABEL }
+/* clang-format on */
 
 /* --- the contract --------------------------------------------------------- */
 
@@ -220,14 +235,52 @@ static enum vouch_error_code live_await(struct change *it)
 		if (can_be_live(it))
 			return VOUCH_OK;
 	} while (vouch__wait(patience, VOUCH_POLL_MS));
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return REFUSE(
+		it,
 		"the change now needs a restart of the primary, which the plan "
 		"did not show. Run the same command again");
 }
 
-static void restart_introduce(const struct change *it, FILE *plan)
+static void revoked_restore(const struct vouch_config *config, const char *name,
+			    struct vouch_terms *terms)
 {
+	if (vouch__policy_has_revoked(config, name) &&
+	    !vouch__terms_has(terms, name))
+		(void)vouch__terms_add(terms, name);
+}
+
+/* Standbys that the policy has revoked stay in the contract, and the policy's
+ * lower k must not become permanent. */
+static enum vouch_error_code terms_choose(struct change *it)
+{
+	const struct vouch_config *config = it->config;
+	struct vouch_terms now, *terms = &it->terms;
+
+	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
+	vouch__terms_of_config(config, &now);
+	VOUCH_EACH (member, config->members, config->member_count)
+		revoked_restore(config, member->name, &now);
+	revoked_restore(config, it->member.name, &now);
+	*terms = (struct vouch_terms){ .method = now.method };
+	VOUCH_EACH (name, now.members, now.member_count)
+		if (it->stays || strcmp(*name, it->member.name) != 0)
+			(void)vouch__terms_add(terms, *name);
+	if (it->stays && !vouch__terms_has(terms, it->member.name))
+		(void)vouch__terms_add(terms, it->member.name);
+	terms->k = k_choose(vouch__policy_full_k(config),
+			    (int)now.member_count + 1,
+			    (int)terms->member_count + 1);
+	return it->k ? contract_k_parse(it->k, &terms->k, &it->error)
+		     : VOUCH_OK;
+}
+
+static void effects_introduce(const struct change *it, FILE *plan)
+{
+	char phrase[VOUCH_PHRASE_SIZE];
+
+	vouch__terms_phrase(&it->terms, phrase);
+	(void)fprintf(plan, "Each commit will then wait for %s (k=%d).\n",
+		      phrase, it->terms.k);
 	if (it->is_live)
 		(void)fprintf(plan,
 			      "The primary (%s) keeps running, and its "
@@ -246,18 +299,10 @@ static void restart_introduce(const struct change *it, FILE *plan)
 			      it->config->node);
 }
 
-static void revoked_restore(const struct vouch_config *config, const char *name,
-			    struct vouch_terms *terms)
-{
-	if (vouch__policy_has_revoked(config, name) &&
-	    !vouch__terms_has(terms, name))
-		(void)vouch__terms_add(terms, name);
-}
-
 /* The next grant omits the node that this record names. */
 static enum vouch_error_code removal_name(struct change *it, int is_leaving)
 {
-	struct vouch_removal removal = { 0 };
+	struct vouch_leaver removal = { 0 };
 
 	VOUCH_TRY(vouch__named_load(&it->context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal,
@@ -274,41 +319,21 @@ static enum vouch_error_code contract_change(void *state)
 {
 	struct change *it = state;
 	char names[VOUCH_NODES_MAX * VOUCH_NAME_SIZE] = "", k[16];
-	struct vouch_contract_options options = { .k = it->k ? it->k : k,
-						  .members = names,
-						  .renews = it->is_granted !=
-							    it->stays };
-	struct vouch_terms terms;
-	int before, after = 1; /* nodes, with the primary */
+	struct vouch_contract_options options = {
+		.k = k, .members = names, .renews = it->is_granted != it->stays
+	};
 
 	VOUCH_TRY(removal_name(it, !it->stays));
 	/* The change of the contract opens a context that can write. */
 	vouch__context_close(&it->context);
 	if (it->is_live)
 		VOUCH_TRY(live_await(it));
-	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
-	vouch__terms_of_config(it->config, &terms);
-	VOUCH_EACH (member, it->config->members, it->config->member_count)
-		revoked_restore(it->config, member->name, &terms);
-	revoked_restore(it->config, it->member.name, &terms);
-	before = (int)terms.member_count + 1;
-	if (it->stays && !vouch__terms_has(&terms, it->member.name))
-		(void)vouch__terms_add(&terms, it->member.name);
-	for (uint32_t i = 0; i < terms.member_count; i++) {
-		const size_t used = strlen(names);
-
-		if (!it->stays &&
-		    strcmp(terms.members[i], it->member.name) == 0)
-			continue;
-		VOUCH_TRY(vouch__build(names + used, sizeof(names) - used,
-				       &it->error, "%s%s", used > 0 ? "," : "",
-				       terms.members[i]));
-		after++;
-	}
-	/* The policy's lower k must not become permanent. */
-	VOUCH_PRINT(k, "%d",
-		    k_choose(vouch__policy_full_k(it->config), before, after));
-	options.method = terms.method == VOUCH_METHOD_FIRST ? "first" : "any";
+	VOUCH_TRY(terms_choose(it));
+	VOUCH_EACH (name, it->terms.members, it->terms.member_count)
+		vouch__append(names, sizeof(names), ",", "%s", *name);
+	VOUCH_PRINT(k, "%d", it->terms.k);
+	options.method =
+		it->terms.method == VOUCH_METHOD_FIRST ? "first" : "any";
 	return contract_set_as_step(it->call, &options, it->result, &it->error);
 }
 
@@ -330,6 +355,32 @@ static enum vouch_error_code ban_set(struct change *it, int is_banned)
 						 is_banned, &it->error);
 }
 
+static enum vouch_error_code mark_change(struct change *it,
+					 enum vouch_site_verb verb)
+{
+	const struct vouch_site_change change = {
+		.verb = verb,
+		.node = it->member.name,
+		.member_count = it->config->member_count + !it->is_listed
+	};
+
+	return it->context.cluster_ops->site_change(
+		it->context.cluster, vouch__deadline_in(FOLLOW_MS), &change,
+		&it->error);
+}
+
+/* The node is in the contract now, or it will never join. */
+static enum vouch_error_code addition_end(struct change *it)
+{
+	if (!it->addition.is_due)
+		return VOUCH_OK;
+	vouch__context_close(&it->context);
+	VOUCH_TRY(cluster_open(it));
+	VOUCH_TRY(mark_change(it, VOUCH_SITE_ADMIT));
+	return vouch__named_store(&it->context, it->record, NULL, NULL,
+				  &it->error);
+}
+
 /* --- vouch member add ----------------------------------------------------- */
 
 static enum vouch_error_code newcomer_check(void *state)
@@ -338,20 +389,20 @@ static enum vouch_error_code newcomer_check(void *state)
 	struct vouch_cluster_node node;
 
 	if (it->is_listed && !has_address(&it->present, &it->member)) {
-		VOUCH_TRY(list_add(it, &it->member));
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"%s is already a member, with a "
-					"different address. To change the "
-					"address, run: vouch member move %s",
-					it->member.name, it->list);
+		list_add(it, &it->member);
+		return REFUSE(it,
+			      "%s is already a member, with a "
+			      "different address. To change the "
+			      "address, run: vouch member move %s",
+			      it->member.name, it->list);
 	}
 	VOUCH_TRY(list_check(it));
 	VOUCH_TRY(member_node(&it->context, it->deadline, it->member.name,
 			      &node, &it->error));
 	if (node.online == VOUCH_YES)
-		return VOUCH_OK;
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+		return terms_choose(it);
+	return REFUSE(
+		it,
 		"%s is not online in the Pacemaker cluster. If it is a new "
 		"node, run: pcs cluster node add %s --start",
 		it->member.name, it->member.name);
@@ -366,7 +417,7 @@ static void addition_introduce(void *state, FILE *plan)
 		      "Its server will be started, and can then become a "
 		      "synchronous standby.\n",
 		      it->member.name, it->config->name);
-	restart_introduce(it, plan);
+	effects_introduce(it, plan);
 }
 
 static enum vouch_error_code start(void *state)
@@ -392,16 +443,13 @@ static enum vouch_error_code standby_await(void *state)
 		&it->error, VOUCH_E_TIMEOUT,
 		"the new member is not running as a standby yet, so it is not "
 		"a synchronous standby. Repeat this command when the standby "
-		"is running. If %s has no base backup yet, it needs 'vouch "
-		"join'. To get a join token, run: vouch setup --invite",
-		it->member.name);
+		"is running. If %s has no base backup yet, run: vouch member "
+		"add %s",
+		it->member.name, it->member.name);
 }
 
 static const struct vouch_step add_steps[] = {
-	{ .name = "list",
-	  .is_due = list_is_due,
-	  .run = list_set,
-	  .label = LIST_LABEL },
+	STEP_LIST,
 	{ .name = "start",
 	  .run = start,
 	  .label = "starting the new member",
@@ -435,7 +483,192 @@ static enum vouch_error_code member_add(struct change *it)
 	vouch__summary_say(&it->call->summary, "", "%s is a member of %s.",
 			   it->member.name, it->config->name);
 	contract_result_say(it->call, it->result);
+	return addition_end(it);
+}
+
+/* --- a node that needs vouch join ----------------------------------------- */
+
+/* The result of this command is that of the join token. */
+static enum vouch_error_code token_issue(struct change *it, int is_trial)
+{
+	VOUCH_LOCAL(struct vouch_call, nested);
+	const struct vouch_setup_options options = { .name = it->config->name,
+						     .invite = 1,
+						     .is_for_newcomer = 1 };
+
+	*nested = *it->call;
+	nested->plan = NULL;
+	nested->progress = NULL;
+	nested->dry_run = is_trial;
+	VOUCH_TRY(vouch__privilege_raise(&it->error));
+	VOUCH_TRY(vouch__setup(nested, &options, &it->error));
+	if (is_trial) {
+		json_object_put(nested->result);
+		return VOUCH_OK;
+	}
+	it->call->summary = nested->summary;
+	it->call->result = nested->result;
 	return VOUCH_OK;
+}
+
+static enum vouch_error_code token(void *state)
+{
+	return token_issue(state, 0);
+}
+
+/* Without an address, the node gets its address in Corosync. */
+static enum vouch_error_code address_choose(struct change *it)
+{
+	VOUCH_LOCAL(struct vouch_site, site);
+	char list[VOUCH_IPS_SIZE] = "";
+
+	VOUCH_TRY(it->context.cluster_ops->site_observe(
+		it->context.cluster, it->deadline, site, &it->error));
+	VOUCH_EACH (node, site->nodes, site->node_count)
+		if (strcmp(node->name, it->member.name) == 0)
+			(void)vouch__addresses_add(node->host, 0, list);
+	VOUCH_PRINT(it->member.host, "%.*s", (int)strcspn(list, ","), list);
+	it->member.port =
+		vouch__config_member(it->config, it->config->node)->port;
+	return list[0] ? VOUCH_OK
+		       : REFUSE(it,
+				"Corosync has no address for %s. If it is a "
+				"new node, run: pcs cluster node add %s "
+				"--start",
+				it->member.name, it->member.name);
+}
+
+/* An offline member renews its pg_hba.conf when it returns. */
+static enum vouch_error_code cluster_check(struct change *it)
+{
+	VOUCH_LOCAL(struct vouch_setup, fencing);
+	VOUCH_LOCAL(struct vouch_notes_told, published);
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const struct vouch_config *config = it->config;
+
+	VOUCH_TRY(it->context.cluster_ops->setup_observe(
+		it->context.cluster, it->deadline, fencing, &it->error));
+	if (vouch__lacks_fence_device(config, fencing, it->member.name))
+		return REFUSE(
+			it,
+			"Pacemaker has no fence device for %s (P6-A1). "
+			"Configure one first: see fencing.md in the manual",
+			it->member.name);
+	if (config->continues_alone)
+		return REFUSE(
+			it,
+			"without_standby=continue needs exactly two "
+			"members. To turn it off first, run: crm_resource "
+			"--resource %s --delete-parameter without_standby",
+			config->name);
+	VOUCH_TRY(it->context.cluster_ops->notes_observe(
+		it->context.cluster, it->deadline, published, &it->error));
+	VOUCH_EACH (member, config->members, config->member_count) {
+		vouch__testimony_of(published, member->name, testimony);
+		if (testimony->told && !testimony->admits_members)
+			return REFUSE(
+				it,
+				"%s has an earlier release of vouch, which "
+				"would not let %s connect. Upgrade vouch "
+				"on that node first",
+				member->name, it->member.name);
+	}
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code invitation_check(void *state)
+{
+	struct change *it = state;
+
+	VOUCH_TRY(token_issue(it, 1));
+	VOUCH_TRY(newcomer_check(it));
+	if (it->is_listed && !vouch__policy_omits(it->config, it->member.name))
+		return REFUSE(it,
+			      "%s is already a member. To replace its machine, "
+			      "run: vouch setup --invite",
+			      it->member.name);
+	if (it->terms.k > (int)it->terms.member_count)
+		return REFUSE(it, "--k is more than the number of standbys");
+	return cluster_check(it);
+}
+
+/* Pacemaker must not start what the node's data directory has now. */
+static enum vouch_error_code hold(void *state)
+{
+	struct change *it = state;
+
+	vouch__call_changed(it->call, "The addition of %s is incomplete.",
+			    it->member.name);
+	VOUCH_TRY(mark_change(it, VOUCH_SITE_ENLIST));
+	it->addition = (struct vouch_addition){ 1, it->is_live, "" };
+	VOUCH_PRINT(it->addition.k, "%s", it->k ? it->k : "");
+	VOUCH_TRY(vouch__named_store(&it->context, it->record,
+				     &vouch__addition_shape, &it->addition,
+				     &it->error));
+	it->deadline = vouch__deadline_in(FOLLOW_MS);
+	return ban_set(it, 0);
+}
+
+static const struct vouch_step invitation_steps[] = {
+	{ .name = "hold",
+	  .run = hold,
+	  .label = "reserving an instance for the node",
+	  .text = "Let Pacemaker start the node's server after 'vouch join', "
+		  "and raise clone-max if necessary. The primary then adds "
+		  "the node to the contract." },
+	STEP_LIST,
+	{ .name = "word",
+	  .run = token,
+	  .label = "issuing the join token",
+	  .text = "Print a join token, which is valid for one hour at most." },
+	{ 0 },
+};
+
+static const struct vouch_procedure invitation = {
+	.command = "vouch member add",
+	.steps = invitation_steps,
+	.prepare = invitation_check,
+	.introduce = addition_introduce,
+	.confirm = confirm,
+};
+
+/* During vouch join, the standby runs without an incarnation. */
+static int has_joined(struct change *it)
+{
+	struct vouch_probe probe = { 0 };
+
+	return it->is_listed &&
+	       it->context.engine->probe(it->config, &it->present, it->deadline,
+					 &probe, VOUCH_IGNORED) == VOUCH_OK &&
+	       vouch__probe_is_standby(&probe) && probe.incarnation[0] != '\0';
+}
+
+/* The primary is restarted only if the operator's plan has said so. */
+static enum vouch_error_code addition_complete(struct change *it)
+{
+	if (!it->addition.is_due || !has_joined(it))
+		return VOUCH_OK;
+	it->k = it->addition.k[0] ? it->addition.k : NULL;
+	it->is_live = it->addition.is_live;
+	VOUCH_TRY(contract_change(it));
+	return addition_end(it);
+}
+
+void vouch__additions_complete(struct vouch_call *call)
+{
+	struct vouch_member_options options = { .verb = VOUCH_MEMBER_COMPLETE };
+	struct vouch_contract_result result;
+	struct vouch_error error = { 0 };
+
+	for (uint32_t i = 0; i < call->config.member_count; i++) {
+		options.member = call->config.members[i];
+		if (vouch__policy_omits(&call->config, options.member.name) &&
+		    vouch__member_change(call, &options, &result, &error) !=
+			    VOUCH_OK)
+			vouch__call_warn(call,
+					 "could not add %s to the contract: %s",
+					 options.member.name, error.text);
+	}
 }
 
 /* --- vouch member remove -------------------------------------------------- */
@@ -445,16 +678,17 @@ static enum vouch_error_code leaver_check(void *state)
 	struct change *it = state;
 	const struct vouch_config *config = it->config;
 
-	if (!it->is_listed)
-		return VOUCH_OK;
 	if (strcmp(it->member.name, config->node) == 0)
 		return members_elsewhere(&it->context, it->deadline,
 					 &it->error);
+	VOUCH_TRY(terms_choose(it));
+	if (!it->is_listed)
+		return VOUCH_OK;
 	if (config->member_count - config->kept_count <= 2)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"%s would be the only member, so no "
-					"failover would be possible (P6-S1)",
-					config->node);
+		return REFUSE(it,
+			      "%s would be the only member, so no "
+			      "failover would be possible (P6-S1)",
+			      config->node);
 	/* Half of the members must store the grant that omits the node. */
 	if (vouch__announcement_check(&it->context, 0, &it->error) == VOUCH_OK)
 		return VOUCH_OK;
@@ -472,7 +706,7 @@ static void removal_introduce(void *state, FILE *plan)
 		      "stopped permanently.\n"
 		      "Its data directory is kept.\n",
 		      it->member.name, it->config->name);
-	restart_introduce(it, plan);
+	effects_introduce(it, plan);
 }
 
 /* A switchover to the node may have put it back into the contract. */
@@ -535,7 +769,7 @@ static enum vouch_error_code slot_drop(void *state)
 		    ->slot_forget(it->config, it->member.name, it->deadline,
 				  &it->error) != VOUCH_OK)
 		vouch__call_progress(it->call, "%s", it->error.text);
-	return VOUCH_OK;
+	return addition_end(it);
 }
 
 static const struct vouch_step remove_steps[] = {
@@ -547,10 +781,7 @@ static const struct vouch_step remove_steps[] = {
 	  .run = stop,
 	  .label = "stopping the member",
 	  .text = "Ban the database from the node." },
-	{ .name = "list",
-	  .is_due = list_is_due,
-	  .run = list_set,
-	  .label = LIST_LABEL },
+	STEP_LIST,
 	{ .name = "slot",
 	  .run = slot_drop,
 	  .label = "dropping the member's replication slot",
@@ -582,10 +813,11 @@ static enum vouch_error_code member_remove(struct change *it)
 	/* For a node that is on no list, only the contract asks a question. */
 	it->steps.is_confirmed = !it->is_listed;
 	VOUCH_TRY(vouch__steps_run(&it->steps, &removal, it));
-	if (!it->call->dry_run)
-		vouch__summary_say(summary, "",
-				   "%s is no longer a member of %s.",
-				   it->member.name, it->config->name);
+	if (it->call->dry_run)
+		return VOUCH_OK;
+	vouch__summary_say(summary, "", "%s is no longer a member of %s.",
+			   it->member.name, it->config->name);
+	contract_result_say(it->call, it->result);
 	return VOUCH_OK;
 }
 
@@ -634,7 +866,21 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 					   &lists, NULL, &it->error));
 	vouch__list_add(id, it->member.name);
 	it->is_granted = strstr(lists.members, id) != NULL;
+	VOUCH_PRINT(it->record, VOUCH_NAMED_ADDITION, it->member.name);
+	VOUCH_TRY(vouch__named_load(&it->context, it->record,
+				    &vouch__addition_shape, &it->addition,
+				    &it->error));
+	if (verb == VOUCH_MEMBER_COMPLETE)
+		return addition_complete(it);
+	if (it->member.host[0] == '\0' && member)
+		it->member = *member;
+	else if (it->member.host[0] == '\0' && it->stays)
+		VOUCH_TRY(address_choose(it));
 	it->is_live = can_be_live(it);
+	if (verb == VOUCH_MEMBER_INVITE && !has_joined(it)) {
+		it->is_live |= it->is_listed && it->config->loads_module;
+		return vouch__steps_run(&it->steps, &invitation, it);
+	}
 	return it->stays ? member_add(it) : member_remove(it);
 }
 

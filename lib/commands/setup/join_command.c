@@ -41,9 +41,9 @@ static enum vouch_error_code source_find(struct setup_run *it,
 				  vouch__call_node(it->call, setup_self(it))))
 		return setup_refuse(
 			it,
-			"%s is not in the member list of %s. To add a node, "
-			"see add-or-remove-nodes.md in the manual",
-			setup_self(it), it->name);
+			"%s is not in the member list of %s. To add it, run "
+			"on %s: vouch member add %s",
+			setup_self(it), it->name, it->holder, setup_self(it));
 	typed = vouch__call_node(it->call, typed);
 	listed = vouch__config_member(it->config, typed);
 	at = setup_node_find(it, typed);
@@ -215,7 +215,7 @@ static int is_mount_point(const char *path)
 	       (seen.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
-enum vouch_error_code join_port_review(struct setup_run *it)
+static enum vouch_error_code port_review(struct setup_run *it)
 {
 	VOUCH_LOCAL(struct vouch_pg_servers, servers);
 
@@ -556,6 +556,8 @@ enum vouch_error_code join_plan_make(struct setup_run *it,
 {
 	it->impact_name = impact_name;
 	it->join.source = source;
+	if (!it->seen.runs)
+		VOUCH_TRY(port_review(it));
 	VOUCH_TRY(join_module_check(it));
 	if (!join_needs_copy(it))
 		return VOUCH_OK;
@@ -566,29 +568,24 @@ enum vouch_error_code join_plan_make(struct setup_run *it,
 	return problems_refuse(it);
 }
 
+static enum vouch_error_code run(struct setup_run *it)
+{
+	const char *typed = it->options.arguments[0];
+	struct vouch_member source = { .port = 0 };
+
+	it->review = join_review;
+	if (strchr(typed, '='))
+		return site_join(it, typed);
+	VOUCH_TRY(source_find(it, typed, &source));
+	VOUCH_TRY(parameters_take(it, &source));
+	VOUCH_TRY(join_review(it));
+	VOUCH_TRY(join_plan_make(it, &source));
+	return setup_plan_run(it, join_steps);
+}
+
 enum vouch_error_code vouch__join(struct vouch_call *call,
 				  const struct vouch_setup_options *options,
 				  struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct setup_run, it);
-	const char *typed = options->arguments[0];
-	struct vouch_member source = { .port = 0 };
-	enum vouch_error_code code = setup_open(it, call, options);
-
-	it->review = join_review;
-	if (code == VOUCH_OK && strchr(typed, '='))
-		return setup_end(it, site_join(it, typed), error);
-	if (code == VOUCH_OK)
-		code = source_find(it, typed, &source);
-	if (code == VOUCH_OK)
-		code = parameters_take(it, &source);
-	if (code == VOUCH_OK)
-		code = join_review(it);
-	if (code == VOUCH_OK && !it->seen.runs)
-		code = join_port_review(it);
-	if (code == VOUCH_OK)
-		code = join_plan_make(it, &source);
-	if (code == VOUCH_OK)
-		code = setup_plan_run(it, join_steps);
-	return setup_end(it, code, error);
+	return setup_command_run(call, options, run, error);
 }

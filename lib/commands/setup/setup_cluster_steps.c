@@ -7,6 +7,7 @@
 #include "commands/members.h"
 #include "diagnosis/reports.h"
 #include "engines/postgresql/client/credentials.h"
+#include "records/peers/member_lists.h"
 
 enum { ELIGIBILITY_MINUTES = 5, OVERLOOKED_MS = 30000, FIRST_PROMOTION = 2 };
 
@@ -21,6 +22,7 @@ enum vouch_error_code setup_change(struct setup_run *it,
 		path,
 		{ setup_new_address(it, VOUCH_WRITERS),
 		  setup_new_address(it, VOUCH_READERS) },
+		0,
 	};
 
 	VOUCH_TRY(VOUCH_BUILD(path, &it->error,
@@ -236,6 +238,25 @@ int setup_eligibility_is_due(void *state, char *text)
 			       it->config->node);
 }
 
+/* A record that outlived the addition could later undo an operator's contract.
+ */
+static int addition_is_complete(struct setup_run *it,
+				const struct look *snapshot)
+{
+	const char *node = it->config->node;
+	struct vouch_addition addition;
+	char name[2 * VOUCH_NAME_SIZE];
+
+	VOUCH_PRINT(name, VOUCH_NAMED_ADDITION, node);
+	return vouch__named_load(&it->context, name, &vouch__addition_shape,
+				 &addition, &it->error) == VOUCH_OK &&
+	       (!addition.is_due ||
+		(!snapshot->contract.is_announced &&
+		 vouch__terms_has(&snapshot->contract.in_force, node) &&
+		 vouch__named_store(&it->context, name, NULL, NULL,
+				    &it->error) == VOUCH_OK));
+}
+
 /* Returns why this node is not eligible, or NULL. The command that did the
  * handover waits for all standbys, because it had them restarted. */
 static const char *doubt_find(struct setup_run *it, struct vouch_call *nested,
@@ -266,7 +287,10 @@ static const char *doubt_find(struct setup_run *it, struct vouch_call *nested,
 				       : "another standby is not ready "
 					 "after its restart";
 	}
-	return NULL;
+	return addition_is_complete(it, snapshot)
+		       ? NULL
+		       : "the primary has not added it to the contract, as "
+			 "'vouch member add' does on that node";
 }
 
 /* The agents restart the running standbys after a promotion. They miss a

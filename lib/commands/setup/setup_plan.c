@@ -377,10 +377,16 @@ static void result_make(const struct setup_run *it)
 	it->call->result = result_json(it, &unjoined, summary);
 }
 
-enum vouch_error_code setup_end(struct setup_run *it,
-				enum vouch_error_code code,
-				struct vouch_error *error)
+enum vouch_error_code
+setup_command_run(struct vouch_call *call,
+		  const struct vouch_setup_options *options, setup_work *run,
+		  struct vouch_error *error)
 {
+	VOUCH_LOCAL(struct setup_run, it);
+	enum vouch_error_code code = setup_open(it, call, options);
+
+	if (code == VOUCH_OK)
+		code = run(it);
 	/* These two codes mean to a script that nothing was changed. */
 	if (it->call->has_changed &&
 	    (code == VOUCH_E_CONFIG || code == VOUCH_E_ARGUMENT))

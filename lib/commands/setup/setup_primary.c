@@ -157,6 +157,9 @@ static enum vouch_error_code password_review(struct setup_run *it)
 			it, "vouch needs the role name " VOUCH_PG_JOIN_ROLE
 			    ", but a role that vouch did not create has that "
 			    "name. Rename that role");
+	if (it->options.is_for_newcomer && it->primary != it->here)
+		return setup_refuse(it, "run this command on the primary, %s",
+				    it->holder);
 	if (it->options.invite && it->is_begun && it->primary != it->here)
 		return setup_refuse(it,
 				    "only the running primary can issue a join "
@@ -169,8 +172,8 @@ static enum vouch_error_code password_review(struct setup_run *it)
 		return setup_refuse(it,
 				    "a join token requires a passfile with a "
 				    "SCRAM password, which the members of %s "
-				    "do not use. To add a node, see "
-				    "add-or-remove-nodes.md in the manual",
+				    "do not use. To add both, see "
+				    "manual-setup.md in the manual",
 				    it->name);
 	return VOUCH_OK;
 }
@@ -500,30 +503,32 @@ static const struct vouch_step steps[] = {
 	{ .name = NULL },
 };
 
+static const struct vouch_step token_steps[] = {
+	SETUP_STEP_ACCESS,
+	SETUP_STEP_INVITE,
+	{ .name = NULL },
+};
+
+static enum vouch_error_code run(struct setup_run *it)
+{
+	it->review = review;
+	it->impact_name = impact_name;
+	VOUCH_TRY(cluster_review(it));
+	if (it->options.password_file)
+		VOUCH_TRY(password_take(it));
+	VOUCH_TRY(setup_choose(it));
+	VOUCH_TRY(setup_inspect(it));
+	VOUCH_TRY(review(it));
+	VOUCH_TRY(setup_addresses_check(it));
+	if (!it->has_joined)
+		VOUCH_TRY(setup_fencing_check(it));
+	return setup_plan_run(it, it->options.is_for_newcomer ? token_steps
+							      : steps);
+}
+
 enum vouch_error_code vouch__setup(struct vouch_call *call,
 				   const struct vouch_setup_options *options,
 				   struct vouch_error *error)
 {
-	VOUCH_LOCAL(struct setup_run, it);
-	enum vouch_error_code code = setup_open(it, call, options);
-
-	it->review = review;
-	it->impact_name = impact_name;
-	if (code == VOUCH_OK)
-		code = cluster_review(it);
-	if (code == VOUCH_OK && options->password_file)
-		code = password_take(it);
-	if (code == VOUCH_OK)
-		code = setup_choose(it);
-	if (code == VOUCH_OK)
-		code = setup_inspect(it);
-	if (code == VOUCH_OK)
-		code = review(it);
-	if (code == VOUCH_OK)
-		code = setup_addresses_check(it);
-	if (code == VOUCH_OK && !it->has_joined)
-		code = setup_fencing_check(it);
-	if (code == VOUCH_OK)
-		code = setup_plan_run(it, steps);
-	return setup_end(it, code, error);
+	return setup_command_run(call, options, run, error);
 }

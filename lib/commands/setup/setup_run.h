@@ -47,6 +47,9 @@ struct join_plan {
 	struct vouch_inventory missing;
 };
 
+struct setup_run;
+typedef enum vouch_error_code setup_work(struct setup_run *it);
+
 struct setup_run {
 	struct vouch_call *call;
 	struct vouch_setup_options options;
@@ -159,11 +162,11 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 /* Shows and confirms the impact on a server that was stopped when the plan was
  * made, and runs now. */
 enum vouch_error_code setup_plan_complete(struct setup_run *it);
-/* Leaves the result in the call, or the cause in `error`, and closes the run.
- */
-enum vouch_error_code setup_end(struct setup_run *it,
-				enum vouch_error_code code,
-				struct vouch_error *error);
+/* Runs a command. Leaves the result in the call, or the cause in `error`. */
+enum vouch_error_code
+setup_command_run(struct vouch_call *call,
+		  const struct vouch_setup_options *options, setup_work *run,
+		  struct vouch_error *error);
 
 /* --- setup_connections.c --- */
 
@@ -238,7 +241,6 @@ enum vouch_error_code join_invitation_take(struct setup_run *it,
 					   const struct vouch_member *source);
 int join_has_parameters(const struct setup_run *it);
 enum vouch_error_code join_review(struct setup_run *it);
-enum vouch_error_code join_port_review(struct setup_run *it);
 /* Refuses, with all reasons at once, what would fail after the base backup. */
 VOUCH_MUST_CHECK enum vouch_error_code
 join_plan_make(struct setup_run *it, const struct vouch_member *source);

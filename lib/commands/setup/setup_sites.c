@@ -248,32 +248,29 @@ static const struct vouch_step add_steps[] = {
 	{ .name = NULL },
 };
 
-enum vouch_error_code vouch__site_add(struct vouch_call *call,
-				      const struct vouch_setup_options *options,
-				      struct vouch_error *error)
+static enum vouch_error_code add(struct setup_run *it)
 {
-	VOUCH_LOCAL(struct setup_run, it);
 	VOUCH_LOCAL(struct site_view, both_sites);
-	enum vouch_error_code code = setup_open(it, call, options);
 
 	it->both_sites = both_sites;
 	it->review = add_review;
 	it->options.invite = 1;
-	if (code == VOUCH_OK && !it->is_begun)
-		code = setup_refuse(it, "vouch is not set up in this cluster "
+	if (!it->is_begun)
+		return setup_refuse(it, "vouch is not set up in this cluster "
 					"yet. First run: vouch setup");
-	if (code == VOUCH_OK)
-		code = setup_parameters_load(it);
-	if (code == VOUCH_OK)
-		code = setup_inspect(it);
-	if (code == VOUCH_OK)
-		code = typed_take(it, options->argument_count,
-				  options->arguments);
-	if (code == VOUCH_OK)
-		code = add_review(it);
-	if (code == VOUCH_OK)
-		code = setup_plan_run(it, add_steps);
-	return setup_end(it, code, error);
+	VOUCH_TRY(setup_parameters_load(it));
+	VOUCH_TRY(setup_inspect(it));
+	VOUCH_TRY(typed_take(it, it->options.argument_count,
+			     it->options.arguments));
+	VOUCH_TRY(add_review(it));
+	return setup_plan_run(it, add_steps);
+}
+
+enum vouch_error_code vouch__site_add(struct vouch_call *call,
+				      const struct vouch_setup_options *options,
+				      struct vouch_error *error)
+{
+	return setup_command_run(call, options, add, error);
 }
 
 /*
@@ -499,8 +496,6 @@ enum vouch_error_code site_join(struct setup_run *it, const char *typed)
 	VOUCH_TRY(review(it));
 	VOUCH_TRY(parameters_take(it));
 	VOUCH_TRY(review(it));
-	if (!it->seen.runs)
-		VOUCH_TRY(join_port_review(it));
 	if (!it->has_joined)
 		VOUCH_TRY(setup_fencing_check(it));
 	VOUCH_TRY(join_plan_make(it, &it->source));

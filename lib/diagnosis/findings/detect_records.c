@@ -5,8 +5,11 @@
  */
 #include "diagnosis/findings/detection.h"
 
+#include <sys/stat.h>
+
 #include "diagnosis/sites/site_view.h"
 #include "records/authority/cluster_records.h"
+#include "storage/state_file.h"
 #include "summary/phrases.h"
 
 /* The file must keep its lines for members and pgdata. */
@@ -16,9 +19,17 @@ int detect_unused_value(struct detection *it)
 	const char *path = it->snapshot->config_path;
 	const struct vouch_config *config = it->snapshot->config;
 	const int has_members = vouch__list_has(keys, "|", "members");
+	struct stat file;
 
 	if (!keys[0] ||
 	    has_members != (strcmp(it->row->check, "members-file") == 0))
+		return NOT_FOUND;
+	/* Nobody has edited the file since the members were changed. */
+	if (vouch__is_one_of(keys,
+			     VOUCH_LIST("members", "members|k", "k|members")) &&
+	    stat(path, &file) == 0 &&
+	    (uint64_t)file.st_mtime <
+		    vouch__state_written_s(config, VOUCH_FILE_MEMBERS))
 		return NOT_FOUND;
 	say(it, "%s in %s has no effect, because the resource's value applies",
 	    keys, path);

@@ -16,6 +16,7 @@ const struct vouch_engine_admin vouch__pg_admin = {
 	.contract_await = vouch__pg_contract_await,
 	.member_senders_end = vouch__pg_member_senders_end,
 	.slot_forget = vouch__pg_slot_forget,
+	.access_renew = vouch__pg_access_renew,
 	.machine_observe = vouch__pg_machine_observe,
 	.server_observe = vouch__pg_server_observe,
 	.failover_slots_missing = vouch__pg_failover_slots_missing,

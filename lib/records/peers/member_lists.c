@@ -6,8 +6,14 @@
 
 enum { ID_LENGTH = 8 };
 
-VOUCH_TABLE(vouch__removal_shape, vouch_removal,
-	VOUCH_FIELD(vouch_removal, node, "node", NAME),
+VOUCH_TABLE(vouch__removal_shape, vouch_leaver,
+	VOUCH_FIELD(vouch_leaver, node, "node", NAME),
+);
+
+VOUCH_TABLE(vouch__addition_shape, vouch_addition,
+	VOUCH_FIELD(vouch_addition, is_due, "", PRESENT),
+	VOUCH_OPTIONAL(vouch_addition, is_live, "live", MARK),
+	VOUCH_OPTIONAL(vouch_addition, k, "k", NAME),
 );
 
 void vouch__list_add(char list[VOUCH_MEMBER_IDS_SIZE], const char *name)

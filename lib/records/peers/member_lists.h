@@ -14,10 +14,20 @@
 
 /* The CIB names the node that `vouch member remove` is removing. */
 #define VOUCH_NAMED_REMOVAL "removal"
-struct vouch_removal {
+struct vouch_leaver {
 	char node[VOUCH_NAME_SIZE];
 };
 extern const struct vouch_shape vouch__removal_shape;
+
+/* The CIB has a record for each node that `vouch member add` has invited, until
+ * the node is in the contract. */
+#define VOUCH_NAMED_ADDITION "addition-%s"
+struct vouch_addition {
+	int is_due;
+	int is_live;		 /* the plan had no restart of the primary */
+	char k[VOUCH_NAME_SIZE]; /* --k, or empty */
+};
+extern const struct vouch_shape vouch__addition_shape;
 
 /* A list, compared with the members of this node's configuration. */
 struct vouch_member_set {

@@ -138,7 +138,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 			? VOUCH_YES
 			: VOUCH_NO;
 	testimony->stores_announcements = 1;
-	testimony->reads_amendments = 1;
+	testimony->reads_amendments = testimony->admits_members = 1;
 	testimony->stores_grants =
 		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
 	vouch__announcement_load(context->config, &testimony->announcement);
@@ -589,7 +589,7 @@ struct granted {
 		int is_present;
 		struct vouch_announcement is;
 	} announced;
-	int amends;
+	int amends, admits;
 };
 
 static VOUCH_TABLE(witness_shape, witness,
@@ -610,6 +610,7 @@ static VOUCH_TABLE(granted_shape, granted,
 	VOUCH_NESTED(granted, announced, "announcement", OBJECT,
 		     announced_shape, VOUCH_MAY_LACK),
 	VOUCH_OPTIONAL(granted, amends, "amends", MARK),
+	VOUCH_OPTIONAL(granted, admits, "admits", MARK),
 );
 
 enum vouch_error_code vouch__testimony_put(struct json_object *notes,
@@ -622,6 +623,7 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		{ testimony->journal, testimony->uninterrupted },
 		{ testimony->stores_announcements, testimony->announcement },
 		testimony->reads_amendments,
+		testimony->admits_members,
 	};
 
 	VOUCH_EACH (grant, testimony->grants, testimony->count)
@@ -658,6 +660,7 @@ void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 	testimony->stores_announcements = granted.announced.is_present;
 	testimony->announcement = granted.announced.is;
 	testimony->reads_amendments = granted.amends;
+	testimony->admits_members = granted.admits;
 	testimony->stores_grants = json_object_object_get_ex(
 		json_object_array_get_idx(granted.grants, 0), STORES, NULL);
 }

@@ -31,7 +31,7 @@ struct vouch_testimony {
 	enum vouch_answer journal, uninterrupted;
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
-	int reads_amendments; /* 0: an earlier release */
+	int reads_amendments, admits_members; /* 0: an earlier release */
 	int stores_grants; /* it takes part in authority/majority.c */
 };
 
@@ -89,7 +89,7 @@ int vouch__testimony_is_withheld(const struct vouch_notes_told *told,
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
- * "journal", "uninterrupted", "announcement", "amends"}}. */
+ * "journal", "uninterrupted", "announcement", "amends", "admits"}}. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_put(struct json_object *notes,
 		     const struct vouch_testimony *testimony);

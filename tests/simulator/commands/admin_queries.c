@@ -104,6 +104,15 @@ static enum vouch_error_code slot_forget(const struct vouch_config *config,
 	return query("engine.slot_forget", NULL, deadline, error);
 }
 
+/* The model has no pg_hba.conf. */
+static enum vouch_error_code access_renew(const struct vouch_config *config,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	(void)config;
+	return query("engine.access_renew", NULL, deadline, error);
+}
+
 static void machine_observe(const struct vouch_config *config,
 			    const struct vouch_member *member,
 			    struct vouch_deadline deadline,
@@ -237,6 +246,7 @@ void admin_query_entries(struct vouch_engine_admin *admin)
 	admin->member_senders_end = member_senders_end;
 	admin->timeline_epoch = timeline_epoch;
 	admin->slot_forget = slot_forget;
+	admin->access_renew = access_renew;
 	admin->machine_observe = machine_observe;
 	admin->server_observe = server_observe;
 	admin->failover_slots_missing = failover_slots_missing;

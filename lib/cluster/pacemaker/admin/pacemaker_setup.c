@@ -184,29 +184,34 @@ static xmlNode *unjoined(const struct edit *it, xmlNode *parent,
 		       node);
 }
 
+/* An asymmetric cluster runs a resource only where a constraint allows it. */
+static void node_allow(const struct edit *it, xmlNode *constraints,
+		       const char *node)
+{
+	xmlNode *may;
+
+	if (vouch__property(it->cib, "symmetric-cluster").answer != VOUCH_NO)
+		return;
+	may = element(constraints, "rsc_location", "vouch-%s-on-%s", it->name,
+		      node);
+	set(may, "rsc", it->clone);
+	set(may, "node", node);
+	set(may, "score", "0");
+}
+
 /* The ban has the id that `vouch member add` clears. */
 static void node_place(const struct edit *it, xmlNode *constraints,
 		       const char *node)
 {
-	uint32_t at = 0;
-
-	while (at < it->cluster->member_count &&
-	       strcasecmp(it->cluster->members[at], node) != 0)
-		at++;
-	if (at == it->cluster->member_count) {
-		keep_away(it,
-			  element(constraints, "rsc_location",
-				  "cli-ban-%s-on-%s", it->clone, node),
-			  node);
-	} else if (vouch__property(it->cib, "symmetric-cluster").answer ==
-		   VOUCH_NO) {
-		xmlNode *may = element(constraints, "rsc_location",
-				       "vouch-%s-on-%s", it->name, node);
-
-		set(may, "rsc", it->clone);
-		set(may, "node", node);
-		set(may, "score", "0");
-	}
+	VOUCH_EACH (member, it->cluster->members, it->cluster->member_count)
+		if (strcasecmp(*member, node) == 0) {
+			node_allow(it, constraints, node);
+			return;
+		}
+	keep_away(it,
+		  element(constraints, "rsc_location", "cli-ban-%s-on-%s",
+			  it->clone, node),
+		  node);
 }
 
 static void alert_add(const struct edit *it, xmlNode *alerts)
@@ -373,12 +378,35 @@ static enum vouch_error_code hold(const struct edit *it,
 
 	keep_away(it, unjoined(it, constraints, it->change->node),
 		  it->change->node);
+	node_allow(it, constraints, it->change->node);
 	VOUCH_TRY(cib_change("--modify", "constraints", constraints, error));
 	/* A pending stop would terminate the server that the join starts. A
 	 * cluster that is busy for other reasons is no error. */
 	(void)!vouch__cluster_tool_run(
 		settle, "Pacemaker has not finished its transition", error);
 	return VOUCH_OK;
+}
+
+static enum vouch_error_code enlist(const struct edit *it,
+				    struct vouch_error *error)
+{
+	const char *limit =
+		vouch__resource_setting(it->cib, it->resource, "clone-max")
+			.text;
+	char value[32];
+	const char *const argv[] = {
+		VOUCH_CRM_RESOURCE,	     "--resource", it->clone, "--meta",
+		"--set-parameter=clone-max", value,	   NULL
+	};
+	int count;
+
+	VOUCH_TRY(hold(it, error));
+	if (!limit || !vouch__value_score(limit, &count) ||
+	    count >= (int)it->change->member_count)
+		return VOUCH_OK;
+	VOUCH_PRINT(value, "--parameter-value=%u", it->change->member_count);
+	return vouch__cluster_tool_run(argv, "could not raise clone-max",
+				       error);
 }
 
 /* The clone stays, so that constraints and addresses do. The same change pauses
@@ -549,6 +577,8 @@ static enum vouch_error_code change_make(const xmlNode *cib, const void *about,
 		return limit_raise(&it, error);
 	case VOUCH_SITE_HOLD:
 		return hold(&it, error);
+	case VOUCH_SITE_ENLIST:
+		return enlist(&it, error);
 	case VOUCH_SITE_ADMIT:
 		return cib_change("--delete", "constraints",
 				  unjoined(&it, NULL, it.change->node), error);

@@ -2,7 +2,9 @@
 /* The two roles, their lines in pg_hba.conf, and their passwords (P6-O2). */
 #include <time.h>
 
+#include "common/file_system.h"
 #include "common/os/ping.h"
+#include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
@@ -62,6 +64,31 @@ char *vouch__pg_access_lines(const struct vouch_config *config,
 		return text;
 	free(text);
 	return NULL;
+}
+
+enum vouch_error_code vouch__pg_access_renew(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_pg_seen, seen);
+	VOUCH_OWNED_TEXT(lines) = vouch__pg_access_lines(config, error);
+
+	if (!lines)
+		return error->code;
+	vouch__pg_setup_inspect(config, deadline, seen);
+	if (!seen->answers)
+		return vouch__error_set(error, VOUCH_E_ENGINE,
+					"could not locate pg_hba.conf: %s",
+					seen->silence.text);
+	/* The lines would lock out members without a password. */
+	if (config->passfile[0] == '\0' || !seen->has_scram ||
+	    (!vouch__block_is_there(seen->hba_file, NULL) &&
+	     vouch__pg_lockout_check(config,
+				     vouch__config_member(config, config->node),
+				     deadline, error) != VOUCH_E_CONFIG))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__block_write(seen->hba_file, lines, 1, error));
+	return vouch__pg_plain_reload(config, deadline, error);
 }
 
 char *vouch__pg_password_add(const char *before, const char *role,

@@ -28,6 +28,12 @@ int vouch__pg_reload_prepare(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_lockout_check(
 	const struct vouch_config *config, const struct vouch_member *member,
 	struct vouch_deadline deadline, struct vouch_error *error);
+/* Writes vouch's lines for the members into this node's pg_hba.conf, and
+ * reloads it. A file without such lines stays as it is if it admits them. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_access_renew(const struct vouch_config *config,
+		       struct vouch_deadline deadline,
+		       struct vouch_error *error);
 /* VOUCH_E_NOT_FOUND means that the member lacks the function. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_member_reload(
 	const struct vouch_config *config, const struct vouch_member *member,

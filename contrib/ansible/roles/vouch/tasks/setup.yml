@@ -1,7 +1,36 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+- name: Read the member list
+  ansible.builtin.command:
+    argv: [crm_resource, "--resource={{ vouch_name }}", --get-parameter=members]
+  register: vouch_members
+  changed_when: false
+  failed_when: false # another agent's resource has no such list
+  check_mode: false
+  when: vouch_is_primary
+
 # The password and the join token are passed on standard input, in tasks with no_log.
 # Pipelining keeps them out of temporary files. vouch's error messages contain no secret,
 # so a separate task prints them.
+- name: Run vouch member add on the primary
+  ansible.builtin.command:
+    argv: "{{ ['vouch', 'member', 'add', vouch_node.stdout, '--config=' ~ vouch_config] + vouch_scripted }}"
+  vars:
+    ansible_pipelining: true
+    vouch_listed: "{{ (hostvars[vouch_primary].vouch_members.stdout | default('')).split() | map('split', '=') | map('first') | list }}"
+  when: vouch_listed | length > 0 and vouch_node.stdout not in vouch_listed
+  delegate_to: "{{ vouch_primary }}"
+  throttle: 1
+  register: vouch_addition
+  changed_when: true
+  failed_when: false
+  check_mode: false
+  no_log: true
+
+- name: Report why vouch member add failed
+  ansible.builtin.fail:
+    msg: "{{ vouch_addition.stderr | default('vouch did not run', true) }}"
+  when: vouch_addition is not skipped and vouch_addition.rc | default(1) != 0
+
 - name: Run vouch setup
   ansible.builtin.command:
     argv: >-
@@ -35,7 +64,7 @@
     stdin: "{{ (hostvars[vouch_primary].vouch_setup.stdout | from_json).word | default('', true) }}"
   vars:
     ansible_pipelining: true
-  when: inventory_hostname != vouch_primary and (vouch_file.stat.exists or not ansible_check_mode)
+  when: inventory_hostname != vouch_primary and (vouch_file.stat.exists and vouch_addition is skipped or not ansible_check_mode)
   register: vouch_join
   changed_when: vouch_join.rc == 0 and (vouch_join.stdout | from_json).changed
   failed_when: false

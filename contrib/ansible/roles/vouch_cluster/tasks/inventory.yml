@@ -41,6 +41,7 @@
       name: "{{ vouch_node_name }}"
       address: "{{ vouch_node_address }}"
       has_cluster: "{{ 'cluster' in vouch_found.stdout_lines }}"
+      has_corosync: "{{ 'corosync' in vouch_found.stdout_lines }}"
       has_vouch: "{{ 'vouch' in vouch_found.stdout_lines }}"
       has_watchdog: "{{ vouch_watchdog != '' }}"
       # YAML reads on and off as booleans.
@@ -57,7 +58,7 @@
     vouch_checks:
       - if: "{{ vouch_machines | map(attribute='name') | unique | list | length < vouch_machines | length }}"
         text: Several hosts have the same host name. Give each machine its own name with hostnamectl.
-      - if: "{{ vouch_is_new and (vouch_machine.address == '' or vouch_machine.address is match('127[.]|::1$')) }}"
+      - if: "{{ inventory_hostname in vouch_new_hosts and (vouch_machine.address == '' or vouch_machine.address is match('127[.]|::1$')) }}"
         text: The address at which the other nodes reach this node is unknown. Set vouch_node_address.
       - if: "{{ vouch_machines | map(attribute='parameters') | reject('eq', vouch_machine.parameters) | list | length > 0
                 or vouch_machines | map(attribute='has_watchdog') | unique | list | length > 1 }}"
@@ -70,5 +71,3 @@
         text: "With a watchdog, vouch accepts no fencing until you add 'watchdog: accept' to vouch_parameters. See fencing.md."
       - if: "{{ vouch_watchdog != '' and vouch_is_new and vouch_machines | length == 2 }}"
         text: Two nodes cannot rely on a watchdog without a quorum device. See "Two nodes" in fencing.md.
-      - if: "{{ not vouch_is_new and 'corosync' not in vouch_found.stdout_lines }}"
-        text: The other hosts already form a cluster without this host. To add it, see add-or-remove-nodes.md.

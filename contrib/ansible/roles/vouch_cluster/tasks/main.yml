@@ -6,9 +6,9 @@
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml
 
-- name: End a dry run on machines that have no cluster yet
+- name: End a dry run if a machine is in no cluster yet
   ansible.builtin.meta: end_play
-  when: ansible_check_mode and vouch_is_new
+  when: ansible_check_mode and vouch_new_hosts | length > 0
 
 - name: Form the cluster
   ansible.builtin.import_tasks: pacemaker.yml
@@ -16,6 +16,13 @@
 - name: Configure the fencing
   ansible.builtin.import_tasks: fencing.yml
   when: vouch_describes_fencing
+
+# A new node had no passwords when Pacemaker first started fence devices there.
+- name: Clean up the failed operations of a new node
+  ansible.builtin.command:
+    argv: [crm_resource, --cleanup, "--node={{ vouch_machine.name }}"]
+  changed_when: false
+  when: not vouch_is_new and inventory_hostname in vouch_new_hosts
 
 - name: Read the database's resource
   ansible.builtin.command:

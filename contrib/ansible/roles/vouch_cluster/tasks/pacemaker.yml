@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-- name: Create the cluster
-  when: vouch_is_new
+- name: Prepare the new hosts, and create the cluster
+  when: vouch_new_hosts | length > 0
   vars:
-    vouch_addresses: "{{ vouch_machines | map(attribute='name')
-                         | zip(vouch_machines | map(attribute='address') | map('regex_replace', '^', 'addr=')) | flatten }}"
+    vouch_new_machines: "{{ vouch_new_hosts | map('extract', hostvars, 'vouch_machine') | list }}"
+    vouch_addresses: "{{ vouch_new_machines | map(attribute='name')
+                         | zip(vouch_new_machines | map(attribute='address') | map('regex_replace', '^', 'addr=')) | flatten }}"
   block:
     - name: Remove Debian's sample cluster, and start pcsd
       ansible.builtin.shell: |
@@ -12,6 +13,7 @@
         rm -f /var/lib/pacemaker/cib/cib* /etc/corosync/corosync.conf
         systemctl enable --now pcsd
       changed_when: true
+      when: inventory_hostname in vouch_new_hosts
 
     - name: Choose the password of hacluster
       ansible.builtin.set_fact:
@@ -25,6 +27,7 @@
         stdin: "hacluster:{{ vouch_pcs_password }}"
       changed_when: true
       no_log: true
+      when: inventory_hostname in vouch_new_hosts
 
     # pcsd needs some seconds to start.
     - name: Run pcs host auth
@@ -36,6 +39,7 @@
       retries: 6
       changed_when: true
       failed_when: false
+      delegate_to: "{{ vouch_pcs_host }}"
       run_once: true
       no_log: true
 
@@ -49,6 +53,7 @@
         argv: "{{ ['pcs', 'cluster', 'setup', vouch_cluster_name] + vouch_addresses + vouch_corosync_options }}"
       changed_when: true
       run_once: true
+      when: vouch_is_new
 
 # SBD starts together with Corosync. pcs cluster setup disables SBD, so these tasks follow it.
 - name: Set SBD up
@@ -89,6 +94,16 @@
         name: sbd
         enabled: true
       when: not (ansible_check_mode and vouch_sbd is changed)
+
+# If the cluster has SBD, pcs requires it on the new node too.
+- name: Run pcs cluster node add
+  ansible.builtin.command:
+    argv: "{{ ['pcs', 'cluster', 'node', 'add', vouch_machine.name, 'addr=' ~ vouch_machine.address]
+              + (['watchdog=' ~ vouch_watchdog] if vouch_watchdog else []) }}"
+  changed_when: true
+  delegate_to: "{{ vouch_pcs_host }}"
+  throttle: 1
+  when: not vouch_is_new and inventory_hostname in vouch_new_hosts
 
 - name: Start Corosync and Pacemaker, also at boot
   ansible.builtin.systemd:
