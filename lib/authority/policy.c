@@ -193,12 +193,13 @@ int vouch__policy_revokes(const struct vouch_config *config)
 		config->k > 0);
 }
 
-static int streams(const struct vouch_local *local, const char *name)
+struct vouch_stream vouch__stream_of(const struct vouch_local *local,
+				     const char *name)
 {
 	VOUCH_EACH (stream, local->streams, local->stream_count)
 		if (strcmp(stream->name, name) == 0)
-			return stream->streaming == VOUCH_YES;
-	return 0;
+			return *stream;
+	return (struct vouch_stream){ 0 };
 }
 
 /* A return comes first, because commits may wait for it. A cascading standby
@@ -215,7 +216,8 @@ enum vouch_claim_kind vouch__policy_set_plan(const struct vouch_config *config,
 	*wanted = present;
 	for (uint8_t i = 0; i < config->member_count; i++) {
 		const char *name = config->members[i].name;
-		const int is_streaming = streams(local, name);
+		const int is_streaming =
+			vouch__stream_of(local, name).streaming == VOUCH_YES;
 
 		if (!vouch__terms_has(now, name) &&
 		    !(is_streaming && vouch__policy_has_revoked(config, name)))

@@ -68,6 +68,9 @@ int vouch__policy_has_revoked(const struct vouch_config *config,
 int vouch__policy_omits(const struct vouch_config *config, const char *name);
 /* Returns true if absent_standby=revoke applies to this primary. */
 int vouch__policy_revokes(const struct vouch_config *config);
+/* Returns that standby's connection. It is all zero if there is none. */
+struct vouch_stream vouch__stream_of(const struct vouch_local *local,
+				     const char *name);
 /* Finds the synchronous set that should replace `now`. Returns the kind of that
  * step, or VOUCH_KIND_UNSTATED. Only the kernel can permit the step. */
 enum vouch_claim_kind vouch__policy_set_plan(const struct vouch_config *config,

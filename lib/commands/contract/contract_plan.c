@@ -2,6 +2,7 @@
 /* What vouch contract set finds out before it changes anything, and how it
  * describes the change. authority/contract.h judges the facts. */
 #include "commands/contract/contract_setting.h"
+#include "authority/policy.h"
 #include "summary/phrases.h"
 
 enum { CONNECTS_MS = 30000 };
@@ -83,11 +84,7 @@ enum vouch_error_code contract_wanted_parse(struct contract_setting *it)
 
 int contract_receives(const struct look *snapshot, const char *name)
 {
-	for (uint32_t i = 0; i < snapshot->local.stream_count; i++)
-		if (strcmp(snapshot->local.streams[i].name, name) == 0)
-			return snapshot->local.streams[i].streaming ==
-			       VOUCH_YES;
-	return 0;
+	return vouch__stream_of(&snapshot->local, name).streaming == VOUCH_YES;
 }
 
 static void missing_add(struct contract_setting *it, const char *name,

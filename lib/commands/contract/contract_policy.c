@@ -241,23 +241,11 @@ static void standby_add(struct vouch_contract *contract, uint8_t member,
 static int is_stopping(const struct contract_setting *it, const char *name)
 {
 	const struct vouch_local *local = &it->snapshot.local;
+	const struct vouch_stream stream = vouch__stream_of(local, name);
 
-	if (local->module.status != VOUCH_MODULE_ACTIVE)
-		return 0;
-	VOUCH_EACH (stream, local->streams, local->stream_count)
-		if (strcmp(stream->name, name) == 0)
-			return vouch__state_names(
-				it->config, VOUCH_FILE_STOPPING, STOPPING_S,
-				"session", stream->session);
-	return 0;
-}
-
-static uint64_t flushed_by(const struct vouch_local *local, const char *name)
-{
-	VOUCH_EACH (stream, local->streams, local->stream_count)
-		if (strcmp(stream->name, name) == 0)
-			return stream->flushed_lsn;
-	return 0;
+	return local->module.status == VOUCH_MODULE_ACTIVE && stream.name[0] &&
+	       vouch__state_names(it->config, VOUCH_FILE_STOPPING, STOPPING_S,
+				  "session", stream.session);
 }
 
 /* The connection of a lost standby seems to stream for a while. */
@@ -265,7 +253,8 @@ static int acknowledges(struct contract_setting *it, const char *name)
 {
 	VOUCH_LOCAL(struct vouch_local, local);
 	const struct vouch_deadline patience = vouch__deadline_in(FLUSH_MS);
-	const uint64_t before = flushed_by(&it->snapshot.local, name);
+	const uint64_t before =
+		vouch__stream_of(&it->snapshot.local, name).flushed_lsn;
 
 	if (before >= it->snapshot.local.position)
 		return 1;
@@ -273,7 +262,7 @@ static int acknowledges(struct contract_setting *it, const char *name)
 		if (it->context.engine->local_observe(it->config, it->deadline,
 						      local, VOUCH_IGNORED) ==
 			    VOUCH_OK &&
-		    flushed_by(local, name) > before)
+		    vouch__stream_of(local, name).flushed_lsn > before)
 			return 1;
 	} while (vouch__wait(patience, PAUSE_MS));
 	return 0;

@@ -470,11 +470,11 @@ static enum vouch_error_code run(struct contract_setting *it)
 	return vouch__steps_run(&it->steps, &cancellation, it);
 }
 
-static enum vouch_error_code set(struct vouch_call *call,
-				 const struct vouch_contract_options *options,
-				 int is_part,
-				 struct vouch_contract_result *result,
-				 struct vouch_error *error)
+enum vouch_error_code contract_set(struct vouch_call *call,
+				   const struct vouch_contract_options *options,
+				   int is_part,
+				   struct vouch_contract_result *result,
+				   struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct contract_setting, it);
 	enum vouch_error_code code;
@@ -533,13 +533,6 @@ enum vouch_error_code contract_commands_lock(struct vouch_call *call,
 	return VOUCH_OK;
 }
 
-enum vouch_error_code contract_set_as_step(
-	struct vouch_call *call, const struct vouch_contract_options *options,
-	struct vouch_contract_result *result, struct vouch_error *error)
-{
-	return set(call, options, 1, result, error);
-}
-
 enum vouch_error_code vouch__contract_set(
 	struct vouch_call *call, const struct vouch_contract_options *options,
 	struct vouch_contract_result *result, struct vouch_error *error)
@@ -549,7 +542,7 @@ enum vouch_error_code vouch__contract_set(
 
 	memset(result, 0, sizeof(*result));
 	VOUCH_TRY(contract_commands_lock(call, 0, &lock, error));
-	code = set(call, options, 0, result, error);
+	code = contract_set(call, options, 0, result, error);
 	vouch__lock_release(lock);
 	VOUCH_TRY(code);
 	if (!call->dry_run)

@@ -39,10 +39,12 @@ VOUCH_MUST_CHECK enum vouch_error_code
 contract_commands_lock(struct vouch_call *call, int changes_members, int *lock,
 		       struct vouch_error *error);
 
-/* Changes the contract as a step of another command. Writes no summary. */
-VOUCH_MUST_CHECK enum vouch_error_code contract_set_as_step(
-	struct vouch_call *call, const struct vouch_contract_options *options,
-	struct vouch_contract_result *result, struct vouch_error *error);
+/* Changes the contract, also as a part of another command. Writes no summary.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+contract_set(struct vouch_call *call,
+	     const struct vouch_contract_options *options, int is_part,
+	     struct vouch_contract_result *result, struct vouch_error *error);
 
 /* Has Pacemaker restart the primary with the pending change, and waits for its
  * promotion. */

@@ -334,7 +334,7 @@ static enum vouch_error_code contract_change(void *state)
 	VOUCH_PRINT(k, "%d", it->terms.k);
 	options.method =
 		it->terms.method == VOUCH_METHOD_FIRST ? "first" : "any";
-	return contract_set_as_step(it->call, &options, it->result, &it->error);
+	return contract_set(it->call, &options, 1, it->result, &it->error);
 }
 
 /* The answer also confirms the change of the contract. */
@@ -494,7 +494,8 @@ static enum vouch_error_code token_issue(struct change *it, int is_trial)
 	VOUCH_LOCAL(struct vouch_call, nested);
 	const struct vouch_setup_options options = { .name = it->config->name,
 						     .invite = 1,
-						     .is_for_newcomer = 1 };
+						     .newcomer =
+							     it->member.name };
 
 	*nested = *it->call;
 	nested->plan = NULL;

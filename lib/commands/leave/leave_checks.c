@@ -239,8 +239,8 @@ static enum vouch_error_code stop_check(struct leave *it)
 		it->context.cluster, it->deadline, state, &it->error));
 	VOUCH_EACH (node, state->nodes, state->count)
 		if (node->maintenance == VOUCH_YES)
-			return vouch__error_set(
-				&it->error, VOUCH_E_STATE,
+			return REFUSE(
+				it,
 				"Pacemaker cannot stop PostgreSQL on %s, which "
 				"is in maintenance mode. To end maintenance "
 				"mode, run: crm_attribute --node %s --name "
@@ -249,15 +249,15 @@ static enum vouch_error_code stop_check(struct leave *it)
 	VOUCH_TRY(leave_nodes_read(it, nodes, &count));
 	VOUCH_EACH (node, nodes, count) {
 		if (node->online != VOUCH_YES && !member_is_stopped(node))
-			return vouch__error_set(
-				&it->error, VOUCH_E_STATE,
+			return REFUSE(
+				it,
 				"%s is unreachable and was not fenced, so "
 				"PostgreSQL may still be running there "
 				"(P6-A1). For details, run: vouch status",
 				node->name);
 		if (node->online == VOUCH_YES && node->promotion_failed)
-			return vouch__error_set(
-				&it->error, VOUCH_E_STATE,
+			return REFUSE(
+				it,
 				"Pacemaker has blocked the resource on %s, "
 				"because its promotion was vetoed. To clear "
 				"the failure, run: crm_resource --cleanup "

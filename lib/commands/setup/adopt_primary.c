@@ -72,23 +72,19 @@ enum vouch_error_code publications_check(const struct vouch_config *config,
 
 static enum vouch_error_code adopt(struct adoption *adoption)
 {
-	enum vouch_error_code code =
-		adoption->is_planned ? VOUCH_OK
-				     : vouch__adoption_check(&adoption->context,
-							     adoption->deadline,
-							     &adoption->error);
+	const struct vouch_config *config = &adoption->call->config;
+	struct vouch_error *error = &adoption->error;
+	enum vouch_error_code code;
 
-	if (code == VOUCH_OK)
-		code = vouch__managers_check(&adoption->call->config,
-					     &adoption->error);
-	if (code == VOUCH_OK)
-		code = publications_check(&adoption->call->config, 1,
-					  adoption->deadline, &adoption->error);
-	if (code == VOUCH_OK && !adoption->is_planned)
-		code = overrides_confirm(adoption);
-	if (code == VOUCH_OK)
-		code = vouch__adopt(&adoption->context, adoption->deadline,
-				    &adoption->adopted, &adoption->error);
+	if (!adoption->is_planned)
+		VOUCH_TRY(vouch__adoption_check(&adoption->context,
+						adoption->deadline, error));
+	VOUCH_TRY(vouch__managers_check(config, error));
+	VOUCH_TRY(publications_check(config, 1, adoption->deadline, error));
+	if (!adoption->is_planned)
+		VOUCH_TRY(overrides_confirm(adoption));
+	code = vouch__adopt(&adoption->context, adoption->deadline,
+			    &adoption->adopted, error);
 	if (adoption->adopted.is_begun)
 		vouch__call_changed(
 			adoption->call,

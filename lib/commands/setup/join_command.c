@@ -4,7 +4,6 @@
  * have. */
 #include "commands/setup/setup_run.h"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 
 #include "common/privilege.h"
@@ -54,11 +53,11 @@ static enum vouch_error_code source_find(struct setup_run *it,
 		VOUCH_COPY(source->host, it->site.nodes[at].host);
 		source->port = it->database->port;
 	} else {
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"the given name is not a node of this "
-					"cluster. To join the primary, run on "
-					"this node: vouch join %s",
-					it->holder);
+		return setup_reject(it,
+				    "the given name is not a node of this "
+				    "cluster. To join the primary, run on "
+				    "this node: vouch join %s",
+				    it->holder);
 	}
 	if (setup_is_first(it))
 		return setup_refuse(
@@ -207,14 +206,6 @@ static enum vouch_error_code parameters_take(struct setup_run *it,
 	return VOUCH_OK;
 }
 
-static int is_mount_point(const char *path)
-{
-	struct statx seen;
-
-	return statx(AT_FDCWD, path, 0, 0, &seen) == 0 &&
-	       (seen.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
-}
-
 static enum vouch_error_code port_review(struct setup_run *it)
 {
 	VOUCH_LOCAL(struct vouch_pg_servers, servers);
@@ -270,8 +261,7 @@ enum vouch_error_code join_review(struct setup_run *it)
 			it->seen.answers ? "contains data" : "does not respond",
 			it->holder, config->system_user, config->bindir,
 			config->pgdata);
-	if (join_must_keep(it) && (is_mount_point(config->pgdata) ||
-				   !vouch__path_is_replaceable(config->pgdata)))
+	if (join_must_keep(it) && !setup_can_replace(config->pgdata))
 		return setup_refuse(it,
 				    "data directory %s is not empty, and user "
 				    "%s cannot rename it to keep its contents. "

@@ -28,7 +28,8 @@ struct vouch_setup_options {
 	const char *addresses[VOUCH_CLIENT_KINDS];
 	int without_fencing, without_rewind;
 	int invite;
-	int is_for_newcomer; /* only the join token is issued */
+	const char
+		*newcomer; /* of vouch member add, which needs only a token */
 	/* Reads the one line of a file. For the path "-" it reads what the
 	 * person enters, and does not show it. */
 	enum vouch_error_code (*secret_read)(const char *path,

@@ -100,14 +100,15 @@ enum vouch_error_code setup_parameters_write(void *state)
 
 /* --- PostgreSQL's files --- */
 
-static int is_fixed(const char *path)
+int setup_can_replace(const char *path)
 {
 	struct statx seen;
 
-	return statx(AT_FDCWD, path, 0, 0, &seen) == 0 &&
-	       (seen.stx_attributes &
-		(STATX_ATTR_MOUNT_ROOT | STATX_ATTR_IMMUTABLE |
-		 STATX_ATTR_APPEND)) != 0;
+	return vouch__path_is_replaceable(path) &&
+	       (statx(AT_FDCWD, path, 0, 0, &seen) != 0 ||
+		(seen.stx_attributes &
+		 (STATX_ATTR_MOUNT_ROOT | STATX_ATTR_IMMUTABLE |
+		  STATX_ATTR_APPEND)) == 0);
 }
 
 enum vouch_error_code setup_server_review(struct setup_run *it)
@@ -142,7 +143,7 @@ enum vouch_error_code setup_server_review(struct setup_run *it)
 			"Pacemaker",
 			it->config->node, it->config->members[it->here].host);
 	for (size_t i = 0; i < 2; i++)
-		if (!vouch__path_is_replaceable(files[i]) || is_fixed(files[i]))
+		if (!setup_can_replace(files[i]))
 			return setup_refuse(
 				it,
 				"user %s cannot replace %s: its directory is "
@@ -244,8 +245,7 @@ int setup_settings_are_due(void *state, char *text)
 	memcpy(lines, it->seen.lacking, sizeof(lines));
 	for (const char *line;
 	     (line = strsep(&rest, "\n")) != NULL && line[0] != '\0';)
-		(void)snprintf(list + strlen(list), sizeof(list) - strlen(list),
-			       "%s%s", list[0] ? ", " : "", line);
+		vouch__append(list, sizeof(list), ", ", "%s", line);
 	if (it->seen.given[0] == '\0')
 		return vouch__step_due(text, "add to postgresql.conf: %s",
 				       list);

@@ -278,7 +278,6 @@ static void environment_name(struct impact *impact,
 	const pid_t postmaster = vouch__pg_pid_written(config);
 	char text[32768], names[sizeof(text) + sizeof(text) / 2] = "";
 	struct vouch_environment kept = { 0 };
-	size_t used = 0;
 	const size_t length =
 		postmaster > 0 ? vouch__short_of_process(postmaster, "environ",
 							 text, sizeof(text))
@@ -287,11 +286,10 @@ static void environment_name(struct impact *impact,
 	vouch__pg_environment_read(config, &kept);
 	for (const char *at = text; at < text + length; at += strlen(at) + 1)
 		if (!is_ordinary(at) && !envz_entry(kept.text, kept.size, at))
-			used += (size_t)snprintf(
-				names + used, sizeof(names) - used, "%s%.*s",
-				used ? ", " : "", (int)strcspn(at, "="), at);
+			vouch__append(names, sizeof(names), ", ", "%.*s",
+				      (int)strcspn(at, "="), at);
 	free(kept.text);
-	if (used > 0)
+	if (names[0] != '\0')
 		impact_warns(
 			impact,
 			"The running server has these environment variables, "

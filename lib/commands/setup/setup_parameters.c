@@ -336,14 +336,12 @@ enum vouch_error_code setup_choose(struct setup_run *it)
  * it. */
 static enum vouch_error_code role_choose(struct setup_run *it)
 {
-	char password[VOUCH_PG_PASSWORD_SIZE],
-		*text = vouch__whole_read(it->config->passfile);
-	const int is_known =
-		vouch__pg_password_of(text, it->config->repl_user, password);
+	char password[VOUCH_PG_PASSWORD_SIZE];
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(it->config->passfile);
+	const int is_known = setup_password_read(it, password);
 	const int gets_in =
 		text && it->probes[it->here].condition == VOUCH_PRESENT;
 
-	free(text);
 	if (it->seen.role != VOUCH_PG_ROLE_OTHERS ||
 	    (it->seen.has_scram &&
 	     (is_known || it->password[0] != '\0' || gets_in)))

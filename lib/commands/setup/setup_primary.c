@@ -157,9 +157,6 @@ static enum vouch_error_code password_review(struct setup_run *it)
 			it, "vouch needs the role name " VOUCH_PG_JOIN_ROLE
 			    ", but a role that vouch did not create has that "
 			    "name. Rename that role");
-	if (it->options.is_for_newcomer && it->primary != it->here)
-		return setup_refuse(it, "run this command on the primary, %s",
-				    it->holder);
 	if (it->options.invite && it->is_begun && it->primary != it->here)
 		return setup_refuse(it,
 				    "only the running primary can issue a join "
@@ -178,6 +175,22 @@ static enum vouch_error_code password_review(struct setup_run *it)
 	return VOUCH_OK;
 }
 
+/* The contract cannot change live while another node has no agent. */
+static enum vouch_error_code addition_review(struct setup_run *it)
+{
+	if (it->primary != it->here)
+		return setup_refuse(it, "run this command on the primary, %s",
+				    it->holder);
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		if (!setup_has_joined(it, member->name) &&
+		    strcmp(member->name, it->options.newcomer) != 0)
+			return setup_refuse(
+				it,
+				"%s must join first. Run on %s: vouch join %s",
+				member->name, member->name, it->holder);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code review(struct setup_run *it)
 {
 	VOUCH_TRY(cluster_review(it));
@@ -187,6 +200,8 @@ static enum vouch_error_code review(struct setup_run *it)
 		VOUCH_TRY(setup_choice_complete(it));
 		VOUCH_TRY(primary_review(it));
 	}
+	if (it->options.newcomer)
+		VOUCH_TRY(addition_review(it));
 	return password_review(it);
 }
 
@@ -220,10 +235,9 @@ static enum vouch_error_code password_take(struct setup_run *it)
 		it->options.password_file, "Password of the replication role: ",
 		it->password, sizeof(it->password), &it->error));
 	if (it->password[0] == '\0')
-		return vouch__error_set(
-			&it->error, VOUCH_E_ARGUMENT,
-			"the password is empty. To have vouch generate a "
-			"password, omit --password-file");
+		return setup_reject(
+			it, "the password is empty. To have vouch generate a "
+			    "password, omit --password-file");
 	return VOUCH_OK;
 }
 
@@ -522,8 +536,7 @@ static enum vouch_error_code run(struct setup_run *it)
 	VOUCH_TRY(setup_addresses_check(it));
 	if (!it->has_joined)
 		VOUCH_TRY(setup_fencing_check(it));
-	return setup_plan_run(it, it->options.is_for_newcomer ? token_steps
-							      : steps);
+	return setup_plan_run(it, it->options.newcomer ? token_steps : steps);
 }
 
 enum vouch_error_code vouch__setup(struct vouch_call *call,

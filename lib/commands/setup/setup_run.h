@@ -198,6 +198,7 @@ enum vouch_error_code setup_root_write(struct setup_run *it,
 				       struct vouch_whole_file *file);
 enum vouch_error_code setup_passfile_write(struct setup_run *it,
 					   const char *text, int keeps);
+int setup_can_replace(const char *path);
 enum vouch_error_code setup_server_review(struct setup_run *it);
 enum vouch_error_code setup_server_stop(struct setup_run *it);
 /* `primary` is NULL, or the member that the server is to stream from. */

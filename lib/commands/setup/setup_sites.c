@@ -482,15 +482,14 @@ enum vouch_error_code site_join(struct setup_run *it, const char *typed)
 	if (!VOUCH_FITS(text, "%s", typed) ||
 	    vouch__config_member_parse(&it->source, text, &it->error) !=
 		    VOUCH_OK)
-		return vouch__error_set(
-			&it->error, VOUCH_E_ARGUMENT,
-			"specify the primary of the other site as "
-			"NODE=ADDRESS, as 'vouch site add' printed it");
+		return setup_reject(
+			it, "specify the primary of the other site as "
+			    "NODE=ADDRESS, as 'vouch site add' printed it");
 	if (setup_node_find(it, it->source.name) < it->site.node_count)
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"%s is a node of this cluster, so it "
-					"needs no address. Run: vouch join %s",
-					it->source.name, it->source.name);
+		return setup_reject(it,
+				    "%s is a node of this cluster, so it "
+				    "needs no address. Run: vouch join %s",
+				    it->source.name, it->source.name);
 	VOUCH_COPY(it->holder, it->source.name);
 	it->review = review;
 	VOUCH_TRY(review(it));

@@ -242,8 +242,8 @@ static enum vouch_error_code name_choose(struct setup_run *it)
 		if (pgdata && !vouch__path_is_same(pgdata, database->pgdata))
 			continue;
 		if (name)
-			return vouch__error_set(
-				&it->error, VOUCH_E_ARGUMENT,
+			return setup_reject(
+				it,
 				"the cluster has several databases, such as %s "
 				"and %s. Select one, for example with "
 				"--name=%s",
@@ -253,8 +253,7 @@ static enum vouch_error_code name_choose(struct setup_run *it)
 	if (!name)
 		name = "pgsql";
 	if (strlen(name) >= sizeof(it->name) || strchr("0123456789.-", name[0]))
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"--name must begin with a letter, and "
+		return setup_reject(it, "--name must begin with a letter, and "
 					"have at most 63 characters");
 	memmove(it->name, name, strlen(name) + 1);
 	VOUCH_COPY(it->config->name, it->name);

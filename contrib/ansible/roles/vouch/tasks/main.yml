@@ -27,8 +27,30 @@
   ansible.builtin.include_tasks: leave.yml
   when: not vouch_staying
 
-- name: Set up and join
+- name: Read the member list
+  ansible.builtin.command:
+    argv: [crm_resource, "--resource={{ vouch_name }}", --get-parameter=members]
+  register: vouch_members
+  changed_when: false
+  failed_when: false # another agent's resource has no such list
+  check_mode: false
+  when: vouch_is_primary
+
+- name: Record whether the node must be added
+  ansible.builtin.set_fact:
+    vouch_is_unlisted: "{{ vouch_stays and vouch_listed | length > 0 and vouch_node.stdout not in vouch_listed }}"
+  vars:
+    vouch_listed: "{{ (hostvars[vouch_primary].vouch_members.stdout | default('')).split() | map('split', '=') | map('first') | list }}"
+
+# vouch adds one node at a time.
+- name: Set up and join, and then add each new host
   ansible.builtin.include_tasks: setup.yml
+  loop: "{{ [''] + ansible_play_hosts_all | map('extract', hostvars) | selectattr('vouch_is_unlisted')
+            | map(attribute='inventory_hostname') | list }}"
+  loop_control:
+    loop_var: vouch_newcomer
+  vars:
+    vouch_joins: "{{ inventory_hostname == vouch_newcomer if vouch_newcomer else inventory_hostname != vouch_primary and not vouch_is_unlisted }}"
   when: vouch_stays
 
 - name: Remove vouch from individual nodes

@@ -1,13 +1,4 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-- name: Read the member list
-  ansible.builtin.command:
-    argv: [crm_resource, "--resource={{ vouch_name }}", --get-parameter=members]
-  register: vouch_members
-  changed_when: false
-  failed_when: false # another agent's resource has no such list
-  check_mode: false
-  when: vouch_is_primary
-
 # The password and the join token are passed on standard input, in tasks with no_log.
 # Pipelining keeps them out of temporary files. vouch's error messages contain no secret,
 # so a separate task prints them.
@@ -16,10 +7,8 @@
     argv: "{{ ['vouch', 'member', 'add', vouch_node.stdout, '--config=' ~ vouch_config] + vouch_scripted }}"
   vars:
     ansible_pipelining: true
-    vouch_listed: "{{ (hostvars[vouch_primary].vouch_members.stdout | default('')).split() | map('split', '=') | map('first') | list }}"
-  when: vouch_listed | length > 0 and vouch_node.stdout not in vouch_listed
+  when: inventory_hostname == vouch_newcomer
   delegate_to: "{{ vouch_primary }}"
-  throttle: 1
   register: vouch_addition
   changed_when: true
   failed_when: false
@@ -37,11 +26,11 @@
       {{ ['vouch', 'setup', '--name=' ~ vouch_name] + vouch_scripted + vouch_setup_options
          + (vouch_setup_parameters.items() | map('join', '=') | list)
          + (['--password-file=-'] if vouch_password else [])
-         + (['--invite'] if vouch_file.stat.exists and vouch_newcomers else []) }}
+         + (['--invite'] if vouch_file.stat.exists and vouch_has_bare_hosts else []) }}
     stdin: "{{ vouch_password }}"
   vars:
     ansible_pipelining: true
-    vouch_newcomers: >-
+    vouch_has_bare_hosts: >-
       {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('vouch_stays')
          | rejectattr('vouch_file.stat.exists') | list | length > 0 }}
   when: inventory_hostname == vouch_primary
@@ -64,7 +53,7 @@
     stdin: "{{ (hostvars[vouch_primary].vouch_setup.stdout | from_json).word | default('', true) }}"
   vars:
     ansible_pipelining: true
-  when: inventory_hostname != vouch_primary and (vouch_file.stat.exists and vouch_addition is skipped or not ansible_check_mode)
+  when: vouch_joins and (vouch_file.stat.exists and vouch_addition is skipped or not ansible_check_mode)
   register: vouch_join
   changed_when: vouch_join.rc == 0 and (vouch_join.stdout | from_json).changed
   failed_when: false
@@ -79,5 +68,5 @@
 - name: Report that this node would join
   ansible.builtin.debug:
     msg: "{{ inventory_hostname }} would take a base backup of {{ vouch_primary }}."
-  when: inventory_hostname != vouch_primary and vouch_join is skipped
+  when: vouch_joins and vouch_join is skipped
   changed_when: true
