@@ -126,5 +126,8 @@ enum cli_status cmd_member(struct cli *cli, int argc, char **argv)
 		options.member.host[0] = '\0';
 	CLI_TRY(site_holder_configure(cli, NULL));
 	code = vouch__member_change(&cli->call, &options, &result, &error);
+	/* The other verbs were released with the exit code of a failure. */
+	if (options.verb == VOUCH_MEMBER_INVITE && !cli->call.has_changed)
+		result.has_failed = 1;
 	return finish(cli, code, &result, &error);
 }

@@ -39,7 +39,7 @@ def load_start(it: Lab) -> None:
 
 def contract(it: Lab, primary: str) -> str:
     shown = it.on(primary, "vouch", "contract", "show").stdout
-    return shown.partition("in force: ")[2].partition("\n")[0]
+    return shown.partition("in force: ")[2].partition(" (")[0]
 
 
 def synchronous(it: Lab, primary: str) -> str:
