@@ -13,15 +13,23 @@
 
 enum { VOUCH_STEP_TEXT_SIZE = 2048 };
 
-/* `state` is the command's own structure, in all functions below. */
-typedef enum vouch_error_code vouch_step_work(void *state);
+/* `state` is the command's own structure, in all functions below. A function
+ * may declare it with any of these types. */
+typedef union __attribute__((transparent_union)) {
+	void *any;
+	struct setup_run *setup;
+	struct leave *leave;
+	struct contract_setting *contract;
+	struct change *member;
+} vouch_step_state;
+typedef enum vouch_error_code vouch_step_work(vouch_step_state state);
 
 struct vouch_step {
 	const char *name; /* for programs; NULL ends the list */
 	/* Returns true if the step has work to do, or will have after the steps
 	 * before it. May describe the work with vouch__step_due(). NULL:
 	 * always. */
-	int (*is_due)(void *state, char *text);
+	int (*is_due)(vouch_step_state state, char *text);
 	vouch_step_work *run;
 	const char *text;  /* the plan's line, unless is_due has written one */
 	const char *label; /* for the progress line; NULL: the name */
@@ -35,9 +43,9 @@ struct vouch_procedure {
 	/* Names the impact before the plan is shown, or refuses. */
 	vouch_step_work *prepare;
 	/* Writes the plan's text before the list of steps. */
-	void (*introduce)(void *state, FILE *plan);
+	void (*introduce)(vouch_step_state state, FILE *plan);
 	/* Writes the end of the plan. */
-	void (*conclude)(void *state, FILE *plan);
+	void (*conclude)(vouch_step_state state, FILE *plan);
 	/* Replaces the question for "yes". */
 	vouch_step_work *confirm;
 	/* Observes again after the operator has answered. If the plan would now
@@ -51,7 +59,7 @@ struct vouch_procedure {
 	/* Runs before each step that changes something. It describes the
 	 * database of a command that fails there, with vouch__call_changed().
 	 */
-	void (*changing)(void *state, const struct vouch_step *step);
+	void (*changing)(vouch_step_state state, const struct vouch_step *step);
 	/* Compares the result with the plan, if the plan had a change. */
 	vouch_step_work *verify;
 	/* The steps may cause a promotion, so failed hooks are reported. */

@@ -201,9 +201,8 @@ static int changes_set(const struct vouch_policy_step *policy)
 /* A policy's change of k needs neither the row nor an announcement. Its raise
  * keeps the old contract as the transitional one. It lowers only with two
  * members (rule 805), and every majority then has this node's journal. */
-static enum vouch_error_code transition_record(void *state)
+static enum vouch_error_code transition_record(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
 	const int must_announce =
 		!it->live.policy || changes_set(it->live.policy);
 	const int is_alone = vouch__change_is_alone(&it->facts);
@@ -226,19 +225,15 @@ static enum vouch_error_code transition_record(void *state)
 	return must_announce && !is_alone ? transition_commit(it) : VOUCH_OK;
 }
 
-static enum vouch_error_code server_change(void *state)
+static enum vouch_error_code server_change(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	return vouch__contract_enforce(
 		&it->context, it->config, &it->live.wanted,
 		vouch__deadline_within(it->deadline, APPLY_MS), &it->error);
 }
 
-static enum vouch_error_code barrier_commit(void *state)
+static enum vouch_error_code barrier_commit(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	VOUCH_TRY(row_commit(it, VOUCH_PHASE_IN_FORCE, &it->live.wanted));
 	return vouch__live_change_replicate(&it->live, &it->live.wanted,
 					    commit_deadline(it));
@@ -273,10 +268,8 @@ static void event_record(const struct contract_setting *it)
 		vouch__call_warn(it->call, "%s", error.text);
 }
 
-static enum vouch_error_code change_settle(void *state)
+static enum vouch_error_code change_settle(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	VOUCH_TRY(vouch__live_change_settle(&it->live));
 	vouch__call_changed(it->call, "%s", "The contract was changed.");
 	event_record(it);

@@ -315,9 +315,8 @@ static void way_introduce(const struct contract_setting *it, FILE *plan)
 		      it->config->node);
 }
 
-void contract_introduce(void *state, FILE *plan)
+void contract_introduce(struct contract_setting *it, FILE *plan)
 {
-	const struct contract_setting *it = state;
 	const struct vouch_terms *wanted = &it->facts.wanted;
 	const char *node = it->config->node;
 	char phrase[VOUCH_PHRASE_SIZE];

@@ -169,9 +169,8 @@ static enum vouch_error_code authority_await(struct contract_setting *it)
 
 /* --- the steps ------------------------------------------------------------ */
 
-static enum vouch_error_code announce(void *state)
+static enum vouch_error_code announce(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
 	struct vouch_contract_change change;
 
 	/* Otherwise the standbys store the announcement in their WAL. */
@@ -220,9 +219,8 @@ static enum vouch_error_code announce(void *state)
 	return vouch__contract_change_write(it->config, &change, &it->error);
 }
 
-enum vouch_error_code contract_apply(void *state)
+enum vouch_error_code contract_apply(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
 	const char *holder = it->snapshot.local.epoch_holder;
 	enum vouch_error_code code;
 
@@ -250,9 +248,8 @@ enum vouch_error_code contract_apply(void *state)
 
 /* The epoch's row was the barrier. This commit is acknowledged under the new
  * contract, and shows that enough standbys are connected. */
-static enum vouch_error_code commit_test(void *state)
+static enum vouch_error_code commit_test(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
 	enum vouch_error_code code;
 
 	code = vouch__contract_load(it->config, &it->error);
@@ -282,10 +279,8 @@ static enum vouch_error_code commit_test(void *state)
 
 /* The server never ran under the announced contract. The file is removed
  * first, so that no later start applies that contract. */
-static enum vouch_error_code take_back(void *state)
+static enum vouch_error_code take_back(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	VOUCH_TRY(vouch__contract_change_remove(it->config, &it->error));
 	return vouch__admin_of(it->config)
 		->contract_write(it->config, it->facts.log.epoch,
@@ -298,10 +293,8 @@ static const struct vouch_terms *final_terms(const struct contract_setting *it)
 	return it->facts.abort ? &it->facts.log.in_force : &it->facts.wanted;
 }
 
-static enum vouch_error_code finish(void *state)
+static enum vouch_error_code finish(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	unlock(it);
 	VOUCH_TRY(contract_journal(it,
 				   it->facts.abort ? "taken back" : "confirmed",
@@ -318,10 +311,8 @@ static enum vouch_error_code finish(void *state)
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code live_prepare(void *state)
+static enum vouch_error_code live_prepare(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
 					    &it->error));
@@ -330,9 +321,8 @@ static enum vouch_error_code live_prepare(void *state)
 		       : VOUCH_OK;
 }
 
-static enum vouch_error_code prepare(void *state)
+static enum vouch_error_code prepare(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
 	int left_ms;
 
 	/* The restart ends in a promotion of this node. */
@@ -350,10 +340,8 @@ static enum vouch_error_code prepare(void *state)
 
 /* The operator may never answer. Meanwhile the policy needs the lock, and so
  * does the promotion after a crash (P6-F3). */
-static enum vouch_error_code confirm(void *state)
+static enum vouch_error_code confirm(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	if (!it->call->yes)
 		unlock(it);
 	return vouch__call_confirm(
@@ -370,9 +358,8 @@ static enum vouch_error_code facts_lock(struct contract_setting *it)
 	return contract_facts_read(it);
 }
 
-static enum vouch_error_code recheck(void *state)
+static enum vouch_error_code recheck(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
 	const uint64_t epoch = it->facts.log.epoch;
 	const enum vouch_change_step step = it->step;
 	const int was_live = it->facts.is_live;
@@ -390,10 +377,8 @@ static enum vouch_error_code recheck(void *state)
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code verify(void *state)
+static enum vouch_error_code verify(struct contract_setting *it)
 {
-	struct contract_setting *it = state;
-
 	return impact_verify_running(it->call, &it->impact, it->config,
 				     &it->error);
 }

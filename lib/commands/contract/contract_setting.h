@@ -48,7 +48,8 @@ contract_set(struct vouch_call *call,
 
 /* Has Pacemaker restart the primary with the pending change, and waits for its
  * promotion. */
-VOUCH_MUST_CHECK enum vouch_error_code contract_apply(void *state);
+VOUCH_MUST_CHECK enum vouch_error_code
+contract_apply(struct contract_setting *it);
 /* Clears the failure by which that restart was requested. */
 void contract_restart_forget(struct contract_setting *it);
 
@@ -85,7 +86,7 @@ contract_facts_read(struct contract_setting *it);
 /* Returns true if that member streams from this primary. */
 int contract_receives(const struct look *snapshot, const char *name);
 /* Writes the plan's warnings and its first lines. */
-void contract_introduce(void *state, FILE *plan);
+void contract_introduce(struct contract_setting *it, FILE *plan);
 /* Adds the sentences about the contract that is now in force. */
 void contract_result_say(struct vouch_call *call,
 			 struct vouch_contract_result *result);

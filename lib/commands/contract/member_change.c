@@ -156,10 +156,8 @@ static enum vouch_error_code first_k_fit(struct change *it)
 		it->context.cluster, it->deadline, "k", k, &it->error);
 }
 
-static int list_is_due(void *state, char *text)
+static int list_is_due(struct change *it, char *text)
 {
-	const struct change *it = state;
-
 	return it->is_listed != it->stays &&
 	       vouch__step_due(text,
 			       "%s %s %s the member list. Each member then "
@@ -168,10 +166,8 @@ static int list_is_due(void *state, char *text)
 			       it->stays ? "to" : "from");
 }
 
-static enum vouch_error_code list_set(void *state)
+static enum vouch_error_code list_set(struct change *it)
 {
-	struct change *it = state;
-
 	if (!it->stays)
 		VOUCH_TRY(first_k_fit(it));
 	list_make(it);
@@ -315,9 +311,8 @@ static enum vouch_error_code removal_name(struct change *it, int is_leaving)
 				  is_leaving ? &removal : NULL, &it->error);
 }
 
-static enum vouch_error_code contract_change(void *state)
+static enum vouch_error_code contract_change(struct change *it)
 {
-	struct change *it = state;
 	char names[VOUCH_NODES_MAX * VOUCH_NAME_SIZE] = "", k[16];
 	struct vouch_contract_options options = {
 		.k = k, .members = names, .renews = it->is_granted != it->stays
@@ -338,9 +333,8 @@ static enum vouch_error_code contract_change(void *state)
 }
 
 /* The answer also confirms the change of the contract. */
-static enum vouch_error_code confirm(void *state)
+static enum vouch_error_code confirm(struct change *it)
 {
-	struct change *it = state;
 	const enum vouch_error_code code =
 		vouch__call_confirm(it->call, "yes", &it->error);
 
@@ -383,9 +377,8 @@ static enum vouch_error_code addition_end(struct change *it)
 
 /* --- vouch member add ----------------------------------------------------- */
 
-static enum vouch_error_code newcomer_check(void *state)
+static enum vouch_error_code newcomer_check(struct change *it)
 {
-	struct change *it = state;
 	struct vouch_cluster_node node;
 
 	if (it->is_listed && !has_address(&it->present, &it->member)) {
@@ -408,10 +401,8 @@ static enum vouch_error_code newcomer_check(void *state)
 		it->member.name, it->member.name);
 }
 
-static void addition_introduce(void *state, FILE *plan)
+static void addition_introduce(struct change *it, FILE *plan)
 {
-	const struct change *it = state;
-
 	(void)fprintf(plan,
 		      "%s will become a member of %s.\n"
 		      "Its server will be started, and can then become a "
@@ -420,15 +411,14 @@ static void addition_introduce(void *state, FILE *plan)
 	effects_introduce(it, plan);
 }
 
-static enum vouch_error_code start(void *state)
+static enum vouch_error_code start(struct change *it)
 {
-	return ban_set(state, 0);
+	return ban_set(it, 0);
 }
 
 /* The primary's agent registers the standby once it is streaming. */
-static enum vouch_error_code standby_await(void *state)
+static enum vouch_error_code standby_await(struct change *it)
 {
-	struct change *it = state;
 	struct vouch_progress_wait wait =
 		vouch__progress_wait_begin(it->call, &it->context, FOLLOW_MS);
 
@@ -512,9 +502,9 @@ static enum vouch_error_code token_issue(struct change *it, int is_trial)
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code token(void *state)
+static enum vouch_error_code token(struct change *it)
 {
-	return token_issue(state, 0);
+	return token_issue(it, 0);
 }
 
 /* Without an address, the node gets its address in Corosync. */
@@ -577,10 +567,8 @@ static enum vouch_error_code cluster_check(struct change *it)
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code invitation_check(void *state)
+static enum vouch_error_code invitation_check(struct change *it)
 {
-	struct change *it = state;
-
 	VOUCH_TRY(token_issue(it, 1));
 	VOUCH_TRY(newcomer_check(it));
 	if (it->is_listed && !vouch__policy_omits(it->config, it->member.name))
@@ -594,10 +582,8 @@ static enum vouch_error_code invitation_check(void *state)
 }
 
 /* Pacemaker must not start what the node's data directory has now. */
-static enum vouch_error_code hold(void *state)
+static enum vouch_error_code hold(struct change *it)
 {
-	struct change *it = state;
-
 	vouch__call_changed(it->call, "The addition of %s is incomplete.",
 			    it->member.name);
 	VOUCH_TRY(mark_change(it, VOUCH_SITE_ENLIST));
@@ -674,9 +660,8 @@ void vouch__additions_complete(struct vouch_call *call)
 
 /* --- vouch member remove -------------------------------------------------- */
 
-static enum vouch_error_code leaver_check(void *state)
+static enum vouch_error_code leaver_check(struct change *it)
 {
-	struct change *it = state;
 	const struct vouch_config *config = it->config;
 
 	if (strcmp(it->member.name, config->node) == 0)
@@ -698,10 +683,8 @@ static enum vouch_error_code leaver_check(void *state)
 				   it->member.name);
 }
 
-static void removal_introduce(void *state, FILE *plan)
+static void removal_introduce(struct change *it, FILE *plan)
 {
-	const struct change *it = state;
-
 	(void)fprintf(plan,
 		      "%s will be removed from %s, and its server will be "
 		      "stopped permanently.\n"
@@ -729,9 +712,8 @@ static enum vouch_error_code contract_recheck(struct change *it)
 }
 
 /* The node's agent stops the server only while the node is a member. */
-static enum vouch_error_code stop(void *state)
+static enum vouch_error_code stop(struct change *it)
 {
-	struct change *it = state;
 	struct vouch_node_wait wait = { .name = it->member.name,
 					.is_ready = member_is_stopped };
 	enum vouch_answer answer;
@@ -762,10 +744,8 @@ static enum vouch_error_code stop(void *state)
 }
 
 /* The slot would retain WAL up to slot_keep. A failure is only reported. */
-static enum vouch_error_code slot_drop(void *state)
+static enum vouch_error_code slot_drop(struct change *it)
 {
-	struct change *it = state;
-
 	if (vouch__admin_of(it->config)
 		    ->slot_forget(it->config, it->member.name, it->deadline,
 				  &it->error) != VOUCH_OK)

@@ -87,10 +87,8 @@ static void done_say(const struct leave *it, struct vouch_summary *summary)
 
 /* --- the procedure --- */
 
-static enum vouch_error_code observe(void *state)
+static enum vouch_error_code observe(struct leave *it)
 {
-	struct leave *it = state;
-
 	it->deadline = vouch__deadline_in(LEAVE_CHECK_MS);
 	VOUCH_TRY(leave_inspect(it));
 	VOUCH_TRY(leave_plan(it));
@@ -98,16 +96,14 @@ static enum vouch_error_code observe(void *state)
 				  &it->error);
 }
 
-static enum vouch_error_code prepare(void *state)
+static enum vouch_error_code prepare(struct leave *it)
 {
-	leave_impact_name(state);
+	leave_impact_name(it);
 	return VOUCH_OK;
 }
 
-static void introduce(void *state, FILE *out)
+static void introduce(struct leave *it, FILE *out)
 {
-	const struct leave *it = state;
-
 	if (it->restarts)
 		(void)fprintf(out,
 			      "vouch will stop managing %s, and %s will "
@@ -124,10 +120,8 @@ static void introduce(void *state, FILE *out)
 		    out);
 }
 
-static enum vouch_error_code begin(void *state)
+static enum vouch_error_code begin(struct leave *it)
 {
-	struct leave *it = state;
-
 	VOUCH_TRY(leave_primary_note(it));
 	vouch__call_changed(
 		it->call,
@@ -138,18 +132,14 @@ static enum vouch_error_code begin(void *state)
 }
 
 /* --timeout applies to each step. */
-static void changing(void *state, const struct vouch_step *step)
+static void changing(struct leave *it, const struct vouch_step *step)
 {
-	struct leave *it = state;
-
 	(void)step;
 	it->deadline = vouch__call_deadline(it->call, STEP_MS);
 }
 
-static enum vouch_error_code verify(void *state)
+static enum vouch_error_code verify(struct leave *it)
 {
-	struct leave *it = state;
-
 	done_say(it, &it->call->summary);
 	vouch__call_changed(it->call, "vouch no longer manages %s.",
 			    it->config->node);

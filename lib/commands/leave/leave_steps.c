@@ -38,10 +38,8 @@ static void loss_write(const struct vouch_loss *loss, FILE *out)
 	(void)fputc('\n', out);
 }
 
-static int losses_are_due(void *state, char *text)
+static int losses_are_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return it->losses.count > 0 &&
 	       vouch__step_due(text,
 			       "save the records of accepted data loss in "
@@ -51,9 +49,8 @@ static int losses_are_due(void *state, char *text)
 
 /* Accepted data loss stays on record (P6-O2), in a text file that can be read
  * without vouch. The file may have entries from an earlier setup. */
-static enum vouch_error_code losses_keep(void *state)
+static enum vouch_error_code losses_keep(struct leave *it)
 {
-	struct leave *it = state;
 	char path[PATH_MAX];
 	VOUCH_OWNED_TEXT(before) = NULL;
 	VOUCH_OWNED_TEXT(text) = NULL;
@@ -120,18 +117,15 @@ static int is_in_cluster(const struct leave *it)
 		it->cluster.has_records);
 }
 
-static int stop_is_due(void *state, char *text)
+static int stop_is_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return is_in_cluster(it) && leave_is_run_by_cluster(it) &&
 	       vouch__step_due(text,
 			       "have Pacemaker stop the database on all nodes");
 }
 
-static enum vouch_error_code resource_stop(void *state)
+static enum vouch_error_code resource_stop(struct leave *it)
 {
-	struct leave *it = state;
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__record_announce(&it->context, it->call->progress,
@@ -150,10 +144,8 @@ static enum vouch_error_code resource_stop(void *state)
 	return code;
 }
 
-static int resource_is_due(void *state, char *text)
+static int resource_is_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return is_in_cluster(it) &&
 	       vouch__step_due(
 		       text,
@@ -168,10 +160,8 @@ static int resource_is_due(void *state, char *text)
 		       it->cluster.companions);
 }
 
-static enum vouch_error_code resource_remove(void *state)
+static enum vouch_error_code resource_remove(struct leave *it)
 {
-	struct leave *it = state;
-
 	VOUCH_TRY(it->context.cluster_ops->removal->resource_remove(
 		it->context.cluster, it->deadline, &it->error));
 	/* A member that misses the removal could promote its standby. */
@@ -182,18 +172,14 @@ static enum vouch_error_code resource_remove(void *state)
 	return it->restarts ? stop_await(it) : VOUCH_OK;
 }
 
-static int records_are_due(void *state, char *text)
+static int records_are_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return is_in_cluster(it) &&
 	       vouch__step_due(text, "remove vouch's records from the CIB");
 }
 
-static enum vouch_error_code records_remove(void *state)
+static enum vouch_error_code records_remove(struct leave *it)
 {
-	struct leave *it = state;
-
 	return it->context.cluster_ops->removal->records_remove(
 		it->context.cluster, it->deadline, &it->error);
 }
@@ -253,21 +239,20 @@ static int is_enabled(const struct leave *it, size_t row, char unit[UNIT_SIZE])
 	       lstat(link, &status) == 0;
 }
 
-static int units_are_due(void *state, char *text)
+static int units_are_due(struct leave *it, char *text)
 {
 	char unit[UNIT_SIZE];
 
 	for (size_t row = 0; row < UNITS; row++)
-		if (is_enabled(state, row, unit))
+		if (is_enabled(it, row, unit))
 			return vouch__step_due(
 				text, "stop and disable vouch's systemd units "
 				      "for this database");
 	return 0;
 }
 
-static enum vouch_error_code units_disable(void *state)
+static enum vouch_error_code units_disable(struct leave *it)
 {
-	struct leave *it = state;
 	char unit[UNIT_SIZE];
 
 	for (size_t row = 0; row < UNITS; row++) {
@@ -289,20 +274,16 @@ static int debian_cluster(const struct leave *it, char cluster[VOUCH_NAME_SIZE])
 	       access(PG_CTLCLUSTER, X_OK) == 0;
 }
 
-static int unlock_is_due(void *state, char *text)
+static int unlock_is_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return vouch__pg_service_is_locked(it->config) &&
 	       vouch__step_due(
 		       text, "remove vouch's drop-ins in /run/systemd/system, "
 			     "so that systemctl controls PostgreSQL again");
 }
 
-static enum vouch_error_code service_unlock(void *state)
+static enum vouch_error_code service_unlock(struct leave *it)
 {
-	struct leave *it = state;
-
 	return vouch__pg_service_unlock(it->config, &it->error);
 }
 
@@ -314,10 +295,8 @@ int leave_has_service(const struct leave *it)
 	return service[0] != '\0';
 }
 
-static int service_is_due(void *state, char *text)
+static int service_is_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return it->is_primary && !it->cluster.is_foreign &&
 	       vouch__step_due(text, "enable the system's PostgreSQL service "
 				     "at boot, if there is one");
@@ -325,9 +304,8 @@ static int service_is_due(void *state, char *text)
 
 /* Enables the service of the present data directory. After a major upgrade,
  * that is not the service that vouch setup disabled. */
-static enum vouch_error_code service_enable(void *state)
+static enum vouch_error_code service_enable(struct leave *it)
 {
-	struct leave *it = state;
 	char service[VOUCH_NAME_SIZE];
 
 	if (access(SYSTEMCTL, X_OK) != 0)
@@ -350,9 +328,8 @@ static int is_to_stop(const struct leave *it)
 	       (it->restarts && it->local.state != VOUCH_RUN_WRITABLE);
 }
 
-static enum vouch_error_code server_release(void *state)
+static enum vouch_error_code server_release(struct leave *it)
 {
-	struct leave *it = state;
 	struct vouch_clean_end end;
 
 	VOUCH_TRY(leave_inspect(it));
@@ -401,20 +378,16 @@ static enum vouch_error_code writable_await(struct leave *it)
 	}
 }
 
-static int start_is_due(void *state, char *text)
+static int start_is_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return it->restarts &&
 	       vouch__step_due(text,
 			       "start PostgreSQL as a standalone primary, "
 			       "without synchronous replication");
 }
 
-static enum vouch_error_code server_start(void *state)
+static enum vouch_error_code server_start(struct leave *it)
 {
-	struct leave *it = state;
-
 	VOUCH_TRY(leave_inspect(it));
 	if (it->cluster.has_resource)
 		return vouch__error_set(
@@ -432,10 +405,8 @@ static enum vouch_error_code server_start(void *state)
 	return writable_await(it);
 }
 
-static int database_is_due(void *state, char *text)
+static int database_is_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return it->is_primary &&
 	       vouch__step_due(
 		       text,
@@ -445,10 +416,8 @@ static int database_is_due(void *state, char *text)
 		       it->config->repl_user);
 }
 
-static enum vouch_error_code database_clean(void *state)
+static enum vouch_error_code database_clean(struct leave *it)
 {
-	struct leave *it = state;
-
 	VOUCH_TRY(writable_await(it));
 	vouch__call_changed(
 		it->call,
@@ -557,10 +526,8 @@ static enum vouch_error_code root_files_remove(void *data,
 		       : stays(it->call->config_used, errno, error);
 }
 
-static int files_are_due(void *state, char *text)
+static int files_are_due(struct leave *it, char *text)
 {
-	const struct leave *it = state;
-
 	return vouch__step_due(
 		text,
 		"remove vouch's files on this node: the history in %s, and %s",
@@ -569,10 +536,8 @@ static int files_are_due(void *state, char *text)
 
 /* The configuration is removed last: while it exists, the command can resume.
  */
-static enum vouch_error_code files_remove(void *state)
+static enum vouch_error_code files_remove(struct leave *it)
 {
-	struct leave *it = state;
-
 	VOUCH_TRY(state_empty(it));
 	return vouch__privilege_borrow(it->config, root_files_remove, it,
 				       &it->error);

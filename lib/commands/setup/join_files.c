@@ -282,9 +282,8 @@ void join_files_name(struct setup_run *it, struct vouch_inventory *promised)
 }
 
 /* Clients that the primary lets in must get in here after a failover. */
-int join_files_are_due(void *state, char *text)
+int join_files_are_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char path[PATH_MAX];
 
 	if (!join_needs_copy(it))
@@ -317,9 +316,8 @@ static enum vouch_error_code file_bring(struct setup_run *it,
 }
 
 /* Owners come last: nothing can be written into a directory of root's. */
-enum vouch_error_code join_files_write(void *state)
+enum vouch_error_code join_files_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_INVENTORY(brought);
 	char path[PATH_MAX];
 

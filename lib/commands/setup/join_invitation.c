@@ -369,9 +369,8 @@ static int token_is_good(struct setup_run *it)
 	return is_good;
 }
 
-int setup_invite_is_due(void *state, char *text)
+int setup_invite_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	struct vouch_name_list unjoined;
 
 	setup_unjoined(it, &unjoined);
@@ -399,9 +398,8 @@ static enum vouch_error_code part_write(struct setup_run *it, const char *path,
 				  &it->error);
 }
 
-enum vouch_error_code setup_invite(void *state)
+enum vouch_error_code setup_invite(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	char path[PATH_MAX], files_path[PATH_MAX], password[JOIN_PASSWORD_SIZE],
 		line[VOUCH_NAME_SIZE];
 	VOUCH_OWNED_JSON(json) = json_object_new_object();

@@ -67,9 +67,8 @@ static enum vouch_error_code primary_await(struct setup_run *it)
 }
 
 /* Does the work once more if the database was handed over meanwhile. */
-static enum vouch_error_code
-with_primary(struct setup_run *it,
-	     enum vouch_error_code (*work)(struct setup_run *))
+static enum vouch_error_code with_primary(struct setup_run *it,
+					  setup_work *work)
 {
 	enum vouch_error_code code = primary_await(it);
 	struct vouch_error first;
@@ -85,20 +84,16 @@ with_primary(struct setup_run *it,
 	return code;
 }
 
-int join_hold_is_due(void *state, char *text)
+int join_hold_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return it->has_joined && join_needs_copy(it) &&
 	       vouch__step_due(
 		       text, "keep Pacemaker from starting PostgreSQL on this "
 			     "node during the join");
 }
 
-enum vouch_error_code join_hold(void *state)
+enum vouch_error_code join_hold(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	return setup_change(it, VOUCH_SITE_HOLD, it->config->node);
 }
 
@@ -122,9 +117,8 @@ static void journal_close(struct setup_run *it)
 }
 
 /* The node missed `vouch leave`. The agent of a member decides for itself. */
-int join_former_is_due(void *state, char *text)
+int join_former_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	const int is_due = !it->has_joined && has_former_records(it, 0);
 
 	journal_close(it);
@@ -133,9 +127,8 @@ int join_former_is_due(void *state, char *text)
 				     "earlier vouch setup");
 }
 
-enum vouch_error_code join_former_set_aside(void *state)
+enum vouch_error_code join_former_set_aside(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	const enum vouch_error_code code =
 		has_former_records(it, 1)
 			? vouch__history_set_aside(&it->context, &it->error)
@@ -145,9 +138,8 @@ enum vouch_error_code join_former_set_aside(void *state)
 	return code;
 }
 
-int join_aside_is_due(void *state, char *text)
+int join_aside_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char aside[VOUCH_ASIDE_SIZE];
 
 	vouch__path_aside(it->config->pgdata, aside);
@@ -160,9 +152,8 @@ int join_aside_is_due(void *state, char *text)
 		       aside);
 }
 
-enum vouch_error_code join_aside_move(void *state)
+enum vouch_error_code join_aside_move(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	char real[PATH_MAX];
 
 	if (it->seen.runs)
@@ -203,9 +194,8 @@ static char *passfile_merge(const struct setup_run *it)
 	return text;
 }
 
-int join_passfile_is_due(void *state, char *text)
+int join_passfile_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(merged) = passfile_merge(it);
 	const int is_due = merged != NULL;
 
@@ -214,19 +204,16 @@ int join_passfile_is_due(void *state, char *text)
 			       it->config->repl_user, it->config->passfile);
 }
 
-enum vouch_error_code join_passfile_write(void *state)
+enum vouch_error_code join_passfile_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(text) = passfile_merge(it);
 
 	return setup_passfile_write(it, text, 1);
 }
 
 /* This is the last step that needs the invitation, and so the token. */
-int join_parameters_are_due(void *state, char *text)
+int join_parameters_are_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return it->invitation && setup_parameters_are_due(it, text);
 }
 
@@ -235,9 +222,8 @@ static int may_use_standby(const struct setup_run *it)
 	return it->config->clones_from_standby && !it->source.port;
 }
 
-int join_copy_is_due(void *state, char *text)
+int join_copy_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char sources[VOUCH_TEXT_SIZE];
 
 	vouch__clone_describe(it->config->clone_command[0] != '\0',
@@ -308,9 +294,8 @@ static enum vouch_error_code copy_once(struct setup_run *it)
 	return layout_finish(it->config, &it->error);
 }
 
-enum vouch_error_code join_copy(void *state)
+enum vouch_error_code join_copy(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	int lock = -1;
 	enum vouch_error_code code =
 		vouch__lock_take(it->config, "join", &lock, &it->error);
@@ -331,10 +316,8 @@ static int is_ours_to_run(const struct setup_run *it)
 }
 
 /* Commits will wait for this standby, so it must first be seen streaming. */
-static int start_is_due(void *state, char *text)
+static int start_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return (join_needs_copy(it) ||
 		(is_ours_to_run(it) && !it->seen.receives)) &&
 	       vouch__step_due(
@@ -343,10 +326,8 @@ static int start_is_due(void *state, char *text)
 }
 
 /* Without fencing, the distribution's service starts this standby at boot. */
-static int upstream_is_due(void *state, char *text)
+static int upstream_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return !setup_can_fence(it) && setup_is_due(it, start_is_due) &&
 	       vouch__step_due(text,
 			       "write the standby settings into "
@@ -355,10 +336,8 @@ static int upstream_is_due(void *state, char *text)
 			       it->holder);
 }
 
-static enum vouch_error_code upstream_write(void *state)
+static enum vouch_error_code upstream_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(primary_await(it));
 	return vouch__pg_upstream_write(
 		it->config, &it->config->members[it->primary], &it->error);
@@ -372,18 +351,14 @@ static enum vouch_error_code start_once(struct setup_run *it)
 				  setup_patience(it, COPY_MINUTES));
 }
 
-static enum vouch_error_code start(void *state)
+static enum vouch_error_code start(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	it->has_started = 1;
 	return with_primary(it, start_once);
 }
 
-static int restart_is_due(void *state, char *text)
+static int restart_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return is_ours_to_run(it) && !join_needs_copy(it) &&
 	       (it->seen.needs_restart || !it->seen.answers) &&
 	       vouch__step_due(
@@ -394,20 +369,16 @@ static int restart_is_due(void *state, char *text)
 
 /* A standby that streams with its own settings keeps them, because the
  * primary's commits may wait for its present name. */
-static enum vouch_error_code restart(void *state)
+static enum vouch_error_code restart(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	if (it->has_started || !it->seen.starts_in_recovery)
 		return start(it);
 	VOUCH_TRY(setup_server_stop(it));
 	return setup_server_start(it, NULL, setup_patience(it, COPY_MINUTES));
 }
 
-static int catch_up_is_due(void *state, char *text)
+static int catch_up_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return (!it->has_joined || join_needs_copy(it) || is_ours_to_run(it)) &&
 	       vouch__step_due(text,
 			       "wait until this standby has caught up with the "
@@ -415,9 +386,8 @@ static int catch_up_is_due(void *state, char *text)
 }
 
 /* The wait has no limit as long as the standby makes progress. */
-static enum vouch_error_code catch_up(void *state)
+static enum vouch_error_code catch_up(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_deadline stalled = setup_patience(it, STALL_MINUTES);
 	const struct vouch_probe *own = &it->probes[it->here];
 	enum vouch_error_code code = setup_access_await(it);
@@ -453,10 +423,8 @@ static int token_is_in_use(struct setup_run *it)
 	       setup_is_due(it, join_parameters_are_due);
 }
 
-int join_record_is_due(void *state, char *text)
+int join_record_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return token_is_in_use(it) &&
 	       vouch__step_due(
 		       text, "record this join%s, so that it can be resumed",
@@ -464,10 +432,8 @@ int join_record_is_due(void *state, char *text)
 					   : "");
 }
 
-enum vouch_error_code join_record(void *state)
+enum vouch_error_code join_record(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(vouch__state_note_since(it->config, VOUCH_FILE_JOINING,
 					  &it->error));
 	return it->join.is_layout_new
@@ -475,10 +441,8 @@ enum vouch_error_code join_record(void *state)
 		       : VOUCH_OK;
 }
 
-int join_token_end_is_due(void *state, char *text)
+int join_token_end_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return (token_is_in_use(it) ||
 		vouch__state_is_there(it->config, VOUCH_FILE_JOINING) !=
 			VOUCH_NO) &&
@@ -512,9 +476,8 @@ static enum vouch_error_code token_end_once(struct setup_run *it)
 				   it->holder);
 }
 
-enum vouch_error_code join_token_end(void *state)
+enum vouch_error_code join_token_end(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	uint32_t member = 0;
 
 	while (member < it->config->member_count && !is_awaited(it, member))

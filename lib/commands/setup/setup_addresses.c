@@ -185,10 +185,8 @@ const char *setup_new_address(const struct setup_run *it, int kind)
 					      : it->options.addresses[kind];
 }
 
-int setup_addresses_are_due(void *state, char *text)
+int setup_addresses_are_due(struct setup_run *it, char *text)
 {
-	const struct setup_run *it = state;
-
 	text[0] = '\0';
 	for (int kind = 0; kind < VOUCH_CLIENT_KINDS; kind++)
 		if (setup_new_address(it, kind))
@@ -203,9 +201,8 @@ int setup_addresses_are_due(void *state, char *text)
 	return text[0] != '\0';
 }
 
-enum vouch_error_code setup_addresses_add(void *state)
+enum vouch_error_code setup_addresses_add(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, 2);
 	union endpoint address;
 

@@ -31,9 +31,9 @@ enum vouch_error_code setup_change(struct setup_run *it,
 		it->context.cluster, setup_soon(), &change, &it->error);
 }
 
-enum vouch_error_code setup_resource_make(void *state)
+enum vouch_error_code setup_resource_make(struct setup_run *it)
 {
-	return setup_change(state, VOUCH_SITE_PREPARE, NULL);
+	return setup_change(it, VOUCH_SITE_PREPARE, NULL);
 }
 
 static enum vouch_error_code resource_read(struct setup_run *it)
@@ -44,9 +44,8 @@ static enum vouch_error_code resource_read(struct setup_run *it)
 
 /* --- all databases can fail over at once (P6-F3) --- */
 
-int setup_limit_is_due(void *state, char *text)
+int setup_limit_is_due(struct setup_run *it, char *text)
 {
-	const struct setup_run *it = state;
 	const struct vouch_action_limit *limit = &it->fencing.action_limit;
 
 	return !limit->is_chosen && limit->now < limit->needed &&
@@ -58,27 +57,23 @@ int setup_limit_is_due(void *state, char *text)
 			       limit->now, limit->needed);
 }
 
-enum vouch_error_code setup_limit_raise(void *state)
+enum vouch_error_code setup_limit_raise(struct setup_run *it)
 {
-	return setup_change(state, VOUCH_SITE_RAISE_LIMIT, NULL);
+	return setup_change(it, VOUCH_SITE_RAISE_LIMIT, NULL);
 }
 
 /* --- this node has joined --- */
 
-int setup_admit_is_due(void *state, char *text)
+int setup_admit_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return setup_can_fence(it) &&
 	       (!it->has_joined || join_needs_copy(it)) &&
 	       vouch__step_due(text, "mark %s as ready in Pacemaker",
 			       it->config->node);
 }
 
-enum vouch_error_code setup_admit(void *state)
+enum vouch_error_code setup_admit(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(vouch__pg_access_check(it->config, 0, &it->error));
 	/* Only a standby that its agent has started is eligible (P6-S1). */
 	if (it->is_managed && it->seen.is_standby)
@@ -124,9 +119,8 @@ static int may_hand_over(const struct setup_run *it)
 		setup_has_joined(it, it->holder));
 }
 
-int setup_hand_over_is_due(void *state, char *text)
+int setup_hand_over_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	const char *when = setup_joins_lacking(it) > 1
 				   ? "if enough nodes have joined by then, "
 				   : "";
@@ -206,9 +200,8 @@ static enum vouch_error_code hand_over_check(struct setup_run *it)
 	return VOUCH_OK;
 }
 
-enum vouch_error_code setup_hand_over(void *state)
+enum vouch_error_code setup_hand_over(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	/* An interrupted handover may have replaced the foreign agent already.
 	 */
 	enum vouch_error_code code =
@@ -228,10 +221,8 @@ enum vouch_error_code setup_hand_over(void *state)
 
 /* --- the node becomes eligible for promotion (P6-S1) --- */
 
-int setup_eligibility_is_due(void *state, char *text)
+int setup_eligibility_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return (may_hand_over(it) ||
 		(it->is_managed && (it->has_joined || setup_can_fence(it)))) &&
 	       vouch__step_due(text, "wait until %s is eligible for promotion",
@@ -302,9 +293,8 @@ static int is_overlooked(const struct look *snapshot)
 	       snapshot->local.epoch >= FIRST_PROMOTION;
 }
 
-enum vouch_error_code setup_eligibility_await(void *state)
+enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_LOCAL(struct vouch_call, nested);
 	VOUCH_LOCAL(struct look, snapshot);
 	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
@@ -343,9 +333,8 @@ enum vouch_error_code setup_eligibility_await(void *state)
 
 /* --- the agent requests the first restart by failing its probe --- */
 
-int setup_clean_up_is_due(void *state, char *text)
+int setup_clean_up_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	int is_due = may_hand_over(it) ||
 		     (it->is_managed && it->epoch < FIRST_PROMOTION);
 
@@ -361,9 +350,8 @@ int setup_clean_up_is_due(void *state, char *text)
 			       it->holder);
 }
 
-enum vouch_error_code setup_clean_up(void *state)
+enum vouch_error_code setup_clean_up(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, 1);
 	struct vouch_cluster_node node;
 

@@ -27,9 +27,8 @@ void setup_firewall_command(uint16_t port, char command[VOUCH_TEXT_SIZE])
 			port);
 }
 
-int setup_connections_are_due(void *state, char *text)
+int setup_connections_are_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	int is_due = !it->is_begun;
 
 	if (it->both_sites)
@@ -152,9 +151,8 @@ results_report(struct setup_run *it, const struct vouch_connections *test)
 	return last.code;
 }
 
-enum vouch_error_code setup_connections_test(void *state)
+enum vouch_error_code setup_connections_test(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_LOCAL(struct vouch_connections, test);
 	VOUCH_LOCAL(struct vouch_config, both);
 	struct vouch_cluster_node node;

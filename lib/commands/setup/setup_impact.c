@@ -312,10 +312,8 @@ static enum vouch_error_code inventory_await(struct setup_run *it)
 	return code;
 }
 
-enum vouch_error_code setup_impact_begin(void *state)
+enum vouch_error_code setup_impact_begin(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(vouch__managers_check(it->config, &it->error));
 	VOUCH_TRY(resources_check(it));
 	VOUCH_TRY(inventory_await(it));
@@ -331,9 +329,8 @@ enum vouch_error_code setup_impact_begin(void *state)
 }
 
 /* Pacemaker may be restarting the server for another node's join. */
-enum vouch_error_code setup_impact_verify(void *state)
+enum vouch_error_code setup_impact_verify(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, 1);
 	enum vouch_error_code code;
 

@@ -71,9 +71,8 @@ enum vouch_error_code setup_passfile_write(struct setup_run *it,
 		       : vouch__whole_write(&file, &it->error);
 }
 
-int setup_parameters_are_due(void *state, char *text)
+int setup_parameters_are_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(content) =
 		vouch__parameters_text(&it->parameters, SETUP_FIRST_LINE);
 	const int is_there = vouch__whole_is(it->path, content);
@@ -86,9 +85,8 @@ int setup_parameters_are_due(void *state, char *text)
 			       : "");
 }
 
-enum vouch_error_code setup_parameters_write(void *state)
+enum vouch_error_code setup_parameters_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(text) =
 		vouch__parameters_text(&it->parameters, SETUP_FIRST_LINE);
 	struct vouch_whole_file file = {
@@ -195,9 +193,8 @@ static int has_own_files(const struct setup_run *it)
 	return !it->has_joined && (setup_is_first(it) || !join_needs_copy(it));
 }
 
-int setup_access_is_due(void *state, char *text)
+int setup_access_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(lines) = NULL;
 	int is_there;
 
@@ -213,9 +210,8 @@ int setup_access_is_due(void *state, char *text)
 		       it->seen.answers ? it->seen.hba_file : "pg_hba.conf");
 }
 
-enum vouch_error_code setup_access_write(void *state)
+enum vouch_error_code setup_access_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(lines) = site_access_lines(it->config, &it->error);
 
 	return lines ? vouch__block_write(it->seen.hba_file, lines, 1,
@@ -225,9 +221,8 @@ enum vouch_error_code setup_access_write(void *state)
 
 /* These lines are written only once, because the administrator may change them
  * afterwards. */
-int setup_settings_are_due(void *state, char *text)
+int setup_settings_are_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char lines[sizeof(it->seen.lacking)], list[2 * sizeof(lines)] = "",
 						       *rest = lines;
 
@@ -256,9 +251,8 @@ int setup_settings_are_due(void *state, char *text)
 		list, list[0] ? ", and " : "", it->seen.given);
 }
 
-enum vouch_error_code setup_settings_write(void *state)
+enum vouch_error_code setup_settings_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	char lines[sizeof(it->seen.carried) + sizeof(it->seen.lacking)];
 
 	VOUCH_TRY(VOUCH_BUILD(lines, &it->error, "%s%s", it->seen.carried,
@@ -281,9 +275,8 @@ static int start_file_is_due(const struct setup_run *it, char path[PATH_MAX])
 	       !vouch__block_is_there(path, NULL);
 }
 
-int setup_boot_is_due(void *state, char *text)
+int setup_boot_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char path[PATH_MAX], service[VOUCH_NAME_SIZE];
 
 	if (!setup_can_fence(it) || (it->has_joined && !join_needs_copy(it)))
@@ -310,9 +303,8 @@ static int systemctl(const char *verb, const char *service,
 	       vouch__program_end(child, deadline) == 0;
 }
 
-enum vouch_error_code setup_boot_disable(void *state)
+enum vouch_error_code setup_boot_disable(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	char path[PATH_MAX], service[VOUCH_NAME_SIZE],
 		line[VOUCH_NAME_SIZE + 1];
 	enum vouch_error_code code = VOUCH_OK;

@@ -96,10 +96,8 @@ static void bugs_warn(const struct vouch_config *config, FILE *out)
 			      bug->major, bug->fixed_in);
 }
 
-static void introduce(void *state, FILE *out)
+static void introduce(struct setup_run *it, FILE *out)
 {
-	const struct setup_run *it = state;
-
 	(void)fprintf(out, "database   %s: %s\n", it->config->pgdata,
 		      server_state(&it->seen));
 	if (it->is_foreign)
@@ -136,10 +134,8 @@ static enum vouch_error_code state_prepare(void *config,
 	return vouch__state_prepare(config, error);
 }
 
-static enum vouch_error_code begin(void *state)
+static enum vouch_error_code begin(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	it->has_begun_steps = 1;
 	/* PostgreSQL's tools warn of a working directory that they cannot
 	 * enter. If this call fails, they only print that warning. */
@@ -150,18 +146,14 @@ static enum vouch_error_code begin(void *state)
 
 /* The previous step or another node may have changed the cluster, also while
  * the operator read the plan. */
-static enum vouch_error_code refresh(void *state)
+static enum vouch_error_code refresh(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(setup_inspect(it));
 	return it->review(it);
 }
 
-static void changing(void *state, const struct vouch_step *step)
+static void changing(struct setup_run *it, const struct vouch_step *step)
 {
-	const struct setup_run *it = state;
-
 	(void)step;
 	vouch__call_changed(it->call,
 			    "The setup of %s is incomplete. To resume, run the "

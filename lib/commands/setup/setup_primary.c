@@ -243,27 +243,21 @@ static enum vouch_error_code password_take(struct setup_run *it)
 
 enum { PASSWORD_LETTERS = 40, START_MINUTES = 24 * 60 };
 
-static int create_is_due(void *state, char *text)
+static int create_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return it->epoch == 0 && it->seen.is_empty &&
 	       vouch__step_due(
 		       text, "create an empty database cluster in %s (initdb)",
 		       it->config->pgdata);
 }
 
-static enum vouch_error_code create(void *state)
+static enum vouch_error_code create(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	return vouch__pg_create(it->config, it->lock, &it->error);
 }
 
-static int start_is_due(void *state, char *text)
+static int start_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return setup_is_first(it) && !it->seen.runs &&
 	       vouch__step_due(text,
 			       "start PostgreSQL, which then accepts writes");
@@ -274,18 +268,14 @@ static enum vouch_error_code start(struct setup_run *it)
 	return setup_server_start(it, NULL, setup_patience(it, START_MINUTES));
 }
 
-static enum vouch_error_code first_start(void *state)
+static enum vouch_error_code first_start(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(start(it));
 	return setup_plan_complete(it);
 }
 
-static int records_database_is_due(void *state, char *text)
+static int records_database_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	/* initdb creates the database postgres. */
 	if (it->seen.is_empty && strcmp(it->config->database, "postgres") == 0)
 		return 0;
@@ -297,23 +287,18 @@ static int records_database_is_due(void *state, char *text)
 			       it->seen.answers ? "" : ", if it is missing");
 }
 
-static enum vouch_error_code records_database_make(void *state)
+static enum vouch_error_code records_database_make(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	return vouch__pg_database_make(it->config, setup_soon(), &it->error);
 }
 
-static int parameters_are_due(void *state, char *text)
+static int parameters_are_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return !it->is_begun && setup_parameters_are_due(it, text);
 }
 
-static int passfile_is_due(void *state, char *text)
+static int passfile_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char password[VOUCH_PG_PASSWORD_SIZE];
 
 	return !it->is_begun && !setup_password_read(it, password) &&
@@ -324,9 +309,8 @@ static int passfile_is_due(void *state, char *text)
 			       it->config->passfile);
 }
 
-static enum vouch_error_code passfile_write(void *state)
+static enum vouch_error_code passfile_write(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_OWNED_TEXT(before) = NULL;
 	VOUCH_OWNED_TEXT(text) = NULL;
 
@@ -340,10 +324,8 @@ static enum vouch_error_code passfile_write(void *state)
 	return setup_passfile_write(it, text, !before);
 }
 
-static int restart_is_due(void *state, char *text)
+static int restart_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	if (it->is_begun)
 		return 0;
 	if (!it->seen.answers)
@@ -357,9 +339,8 @@ static int restart_is_due(void *state, char *text)
 }
 
 /* A terminal that goes away must not leave the server stopped. */
-static enum vouch_error_code restart(void *state)
+static enum vouch_error_code restart(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	void (*before)(int) = signal(SIGHUP, SIG_IGN);
 	enum vouch_error_code code = setup_server_stop(it);
 
@@ -377,10 +358,8 @@ static enum vouch_error_code restart(void *state)
 }
 
 /* A role from an earlier setup may have another password. */
-static int role_is_due(void *state, char *text)
+static int role_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return !it->is_begun && it->seen.role != VOUCH_PG_ROLE_OTHERS &&
 	       it->probes[it->here].condition != VOUCH_PRESENT &&
 	       vouch__step_due(
@@ -390,9 +369,8 @@ static int role_is_due(void *state, char *text)
 		       it->config->repl_user);
 }
 
-static enum vouch_error_code role_make(void *state)
+static enum vouch_error_code role_make(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	char password[VOUCH_PG_PASSWORD_SIZE];
 
 	if (!setup_password_read(it, password))
@@ -405,10 +383,8 @@ static enum vouch_error_code role_make(void *state)
 }
 
 /* A later run must not overrule an administrator who has declined. */
-static int rewind_is_due(void *state, char *text)
+static int rewind_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return !it->is_begun && !it->options.without_rewind &&
 	       !it->seen.may_rewind &&
 	       vouch__step_due(
@@ -420,17 +396,14 @@ static int rewind_is_due(void *state, char *text)
 		       it->config->repl_user);
 }
 
-static enum vouch_error_code rewind_allow(void *state)
+static enum vouch_error_code rewind_allow(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	VOUCH_TRY(setup_access_await(it));
 	return vouch__pg_rewind_allow(it->config, setup_soon(), &it->error);
 }
 
-static int adopt_is_due(void *state, char *text)
+static int adopt_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	char phrase[VOUCH_PHRASE_SIZE];
 	struct vouch_marker marker;
 	struct vouch_terms terms;
@@ -449,9 +422,8 @@ static int adopt_is_due(void *state, char *text)
 		it->config->node, phrase);
 }
 
-static enum vouch_error_code adopt(void *state)
+static enum vouch_error_code adopt(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	VOUCH_LOCAL(struct vouch_call, nested);
 
 	VOUCH_TRY(setup_access_await(it));
@@ -459,10 +431,8 @@ static enum vouch_error_code adopt(void *state)
 	return adopt_planned(nested, &it->error);
 }
 
-static int resource_is_due(void *state, char *text)
+static int resource_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	if (it->is_begun)
 		return 0;
 	if (it->is_foreign)

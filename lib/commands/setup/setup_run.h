@@ -49,6 +49,7 @@ struct join_plan {
 
 struct setup_run;
 typedef enum vouch_error_code setup_work(struct setup_run *it);
+typedef int setup_due(struct setup_run *it, char *text);
 
 struct setup_run {
 	struct vouch_call *call;
@@ -60,13 +61,13 @@ struct setup_run {
 	struct vouch_error error;
 	int lock;
 	/* Runs after each survey, and refuses if the command must not go on. */
-	enum vouch_error_code (*review)(struct setup_run *);
+	setup_work *review;
 	/* What the command does to the things that the administrator owns. */
 	struct impact impact;
 	/* Called once before the plan is shown, with impact.before taken. It
 	 * names the command's own impact, or refuses. It may call impact_free()
 	 * first, or replace impact.before, if the database is replaced. */
-	enum vouch_error_code (*impact_name)(struct setup_run *);
+	setup_work *impact_name;
 
 	/* The cluster at the last survey. */
 	struct vouch_site site;
@@ -107,9 +108,6 @@ struct setup_run {
 	vouch__error_set(&(it)->error, VOUCH_E_STATE, __VA_ARGS__)
 #define setup_reject(it, ...)                                                  \
 	vouch__error_set(&(it)->error, VOUCH_E_ARGUMENT, __VA_ARGS__)
-
-/* The `is_due` of a step. The `state` of all steps is a struct setup_run. */
-typedef int setup_due(void *state, char *text);
 
 /* --- setup_survey.c --- */
 
@@ -174,7 +172,7 @@ setup_command_run(struct vouch_call *call,
 void setup_firewall_command(uint16_t port, char command[VOUCH_TEXT_SIZE]);
 
 setup_due setup_connections_are_due;
-vouch_step_work setup_connections_test;
+setup_work setup_connections_test;
 
 /* --- setup_addresses.c --- */
 
@@ -183,14 +181,14 @@ enum vouch_error_code setup_addresses_check(struct setup_run *it);
 const char *setup_new_address(const struct setup_run *it, int kind);
 
 setup_due setup_addresses_are_due;
-vouch_step_work setup_addresses_add;
+setup_work setup_addresses_add;
 
 /* --- setup_impact.c --- */
 
 /* Takes the inventory, calls impact_name, and adds the impact of the steps that
  * vouch setup and vouch join share. */
-vouch_step_work setup_impact_begin;
-vouch_step_work setup_impact_verify;
+setup_work setup_impact_begin;
+setup_work setup_impact_verify;
 
 /* --- setup_node_steps.c --- */
 
@@ -210,8 +208,8 @@ enum vouch_error_code setup_access_await(struct setup_run *it);
 
 setup_due setup_parameters_are_due, setup_access_is_due, setup_settings_are_due,
 	setup_boot_is_due;
-vouch_step_work setup_parameters_write, setup_access_write,
-	setup_settings_write, setup_boot_disable;
+setup_work setup_parameters_write, setup_access_write, setup_settings_write,
+	setup_boot_disable;
 
 /* --- setup_cluster_steps.c --- */
 
@@ -222,7 +220,7 @@ uint32_t setup_joins_lacking(const struct setup_run *it);
 
 setup_due setup_admit_is_due, setup_hand_over_is_due, setup_eligibility_is_due,
 	setup_clean_up_is_due, setup_limit_is_due;
-vouch_step_work setup_resource_make, setup_admit, setup_hand_over,
+setup_work setup_resource_make, setup_admit, setup_hand_over,
 	setup_eligibility_await, setup_clean_up, setup_limit_raise;
 
 /* --- join_invitation.c --- */
@@ -234,7 +232,7 @@ const char *setup_invitation_text(const struct setup_run *it, const char *key);
 enum join_class join_class_of(const struct vouch_item *file);
 
 setup_due setup_invite_is_due;
-vouch_step_work setup_invite;
+setup_work setup_invite;
 
 /* --- join_command.c --- */
 
@@ -263,7 +261,7 @@ extern const struct vouch_step join_steps[];
 setup_due join_record_is_due, join_former_is_due, join_hold_is_due,
 	join_aside_is_due, join_passfile_is_due, join_parameters_are_due,
 	join_copy_is_due, join_token_end_is_due;
-vouch_step_work join_record, join_former_set_aside, join_hold, join_aside_move,
+setup_work join_record, join_former_set_aside, join_hold, join_aside_move,
 	join_passfile_write, join_copy, join_token_end;
 
 /* --- join_files.c --- */
@@ -275,7 +273,7 @@ void join_files_review(struct setup_run *it);
 void join_files_name(struct setup_run *it, struct vouch_inventory *promised);
 
 setup_due join_files_are_due;
-vouch_step_work join_files_write;
+setup_work join_files_write;
 /* A backup or a standby may have brought other configuration files than the
  * primary's. This writes the primary's into the new data directory. */
 enum vouch_error_code join_files_renew(struct setup_run *it);

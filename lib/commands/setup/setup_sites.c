@@ -138,9 +138,8 @@ static enum vouch_error_code add_review(struct setup_run *it)
 	return lines ? VOUCH_OK : it->error.code;
 }
 
-int site_add_is_due(void *state, char *text)
+int site_add_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	struct vouch_sites known;
 
 	if (vouch__sites_read(it->config, &known, VOUCH_IGNORED) == VOUCH_OK &&
@@ -157,9 +156,8 @@ int site_add_is_due(void *state, char *text)
 		it->sites.own, it->sites.other, it->config->repl_user);
 }
 
-static int forget_is_due(void *state, char *text)
+static int forget_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
 	struct vouch_sites known;
 
 	return vouch__site_is_watched(it->config, &known) &&
@@ -169,9 +167,8 @@ static int forget_is_due(void *state, char *text)
 			       known.removed);
 }
 
-static enum vouch_error_code add_record(void *state)
+static enum vouch_error_code add_record(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_sites known;
 
 	VOUCH_TRY(vouch__site_make_sure(it->config, &it->error));
@@ -216,9 +213,8 @@ static uint32_t unaware_find(struct setup_run *it)
 	return i;
 }
 
-static enum vouch_error_code nodes_await(void *state)
+static enum vouch_error_code nodes_await(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, NODES_MINUTES);
 	uint32_t node;
 
@@ -348,10 +344,8 @@ static enum vouch_error_code review(struct setup_run *it)
 	return it->invitation ? join_review(it) : VOUCH_OK;
 }
 
-static int record_is_due(void *state, char *text)
+static int record_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return (it->epoch == 0 || !vouch__sites_are_known(it->config)) &&
 	       vouch__step_due(text,
 			       "record this cluster as standby site %s, which "
@@ -372,9 +366,8 @@ static enum vouch_error_code cede(struct setup_run *it)
 	return code;
 }
 
-static enum vouch_error_code record(void *state)
+static enum vouch_error_code record(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	const enum vouch_error_code code = it->epoch == 0 ? cede(it) : VOUCH_OK;
 
 	/* Another node's join may have done the same just now. */
@@ -384,10 +377,8 @@ static enum vouch_error_code record(void *state)
 		       : code;
 }
 
-static int resource_is_due(void *state, char *text)
+static int resource_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return !it->is_begun &&
 	       vouch__step_due(text,
 			       "create the Pacemaker resource %s "
@@ -395,28 +386,23 @@ static int resource_is_due(void *state, char *text)
 			       it->name);
 }
 
-static int start_is_due(void *state, char *text)
+static int start_is_due(struct setup_run *it, char *text)
 {
-	struct setup_run *it = state;
-
 	return (!it->is_managed || !it->has_joined || join_needs_copy(it)) &&
 	       vouch__step_due(text, "have Pacemaker start the standby on %s",
 			       it->config->node);
 }
 
-static enum vouch_error_code start(void *state)
+static enum vouch_error_code start(struct setup_run *it)
 {
-	struct setup_run *it = state;
-
 	if (!it->has_joined)
 		VOUCH_TRY(setup_change(it, VOUCH_SITE_ADMIT, it->config->node));
 	return !it->is_managed ? setup_change(it, VOUCH_SITE_HAND_OVER, NULL)
 			       : VOUCH_OK;
 }
 
-static enum vouch_error_code following_await(void *state)
+static enum vouch_error_code following_await(struct setup_run *it)
 {
-	struct setup_run *it = state;
 	struct vouch_progress_wait wait = setup_wait(it, FOLLOW_MINUTES);
 
 	VOUCH_COPY(it->call->config_used, it->path);
