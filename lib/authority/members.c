@@ -324,16 +324,20 @@ enum vouch_error_code vouch__members_admit(const struct vouch_config *config,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
+	VOUCH_LOCAL(struct vouch_config, listed);
 	char present[LIST_SIZE];
 	struct noted noted;
 
+	*listed = *config;
+	listed->member_count -= config->kept_count;
 	present_text(config, present);
 	if (!noted_read(config, &noted) || !noted.is_new ||
+	    !vouch__config_member(listed, config->node) ||
 	    strcmp(present, noted.present) != 0 ||
 	    vouch__sites_are_known(config))
 		return VOUCH_OK;
 	VOUCH_TRY(
-		vouch__admin_of(config)->access_renew(config, deadline, error));
+		vouch__admin_of(config)->access_renew(listed, deadline, error));
 	noted.is_new = 0;
 	return vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &noted,
 				  error);

@@ -36,6 +36,20 @@ struct vouch_step {
 	int only_waits;	   /* the step changes nothing, and needs no consent */
 };
 
+/* The two usual rows: a step that describes itself if it is due, and a step
+ * that always runs. */
+/* clang-format off */
+#define VOUCH_STEP(n, due, work) { .name = (n), .is_due = (due), .run = (work) }
+#define VOUCH_FIXED_STEP(n, work, l, t) { .name = (n), .run = (work), .label = (l), .text = (t) }
+/* clang-format on */
+
+/* These are for a command whose state has the fields `error` and `context`. */
+#define VOUCH_FAIL(it, code, ...)                                              \
+	vouch__error_set(&(it)->error, VOUCH_E_##code, __VA_ARGS__)
+#define VOUCH_CLUSTER(it, operation, ...)                                      \
+	(it)->context.cluster_ops->operation((it)->context.cluster,            \
+					     __VA_ARGS__, &(it)->error)
+
 /* Every member but `steps` may be NULL. */
 struct vouch_procedure {
 	const struct vouch_step *steps;

@@ -3,6 +3,7 @@
 """`vouch member add NODE` on the primary and `vouch join` on the new node make a synchronous standby, and `vouch member remove`
 removes a node that is dead (P6-S1). Bad input changes nothing, and a killed command can be repeated."""
 import os
+import re
 import subprocess
 import sys
 
@@ -50,12 +51,20 @@ def admits(it: Lab, node: str, address: str) -> bool:
     return it.sql(node, "select count(*) from pg_hba_file_rules where address = '%s'" % address) != "0"
 
 
-def findings(it: Lab, nodes: tuple[str, ...]) -> list[str]:
-    return [line for node in nodes for line in it.on(node, "vouch", "doctor", check=False).stdout.splitlines() if "[" in line]
+def complaints(it: Lab, nodes: tuple[str, ...]) -> list[str]:
+    """Each fence device of the lab loses power with its node."""
+    reports = [it.on(node, "vouch", "doctor", check=False).stdout for node in nodes]
+    return [text for text in reports if "checks passed" not in text or "no failover is possible" in text or
+            any(line.startswith("- ") and "loses power" not in line for line in text.splitlines())]
 
 
-def checks(lines: list[str]) -> set[str]:
-    return {line.partition("[")[2].partition("]")[0] for line in lines}
+def vote_remove(it: Lab, lost: str, rest: tuple[str, ...]) -> None:
+    """What `pcs cluster node remove` does."""
+    for node in rest:
+        text = it.on(node, "cat", "/etc/corosync/corosync.conf").stdout
+        it.put(node, "/etc/corosync/corosync.conf", re.sub(r"node \{[^}]*name: %s\b[^}]*\}" % lost, "", text).encode())
+    it.on(rest[0], "corosync-cfgtool", "-R")
+    it.on(rest[0], "crm_node", "--force", "--remove", lost)
 
 
 def killed_at(it: Lab, node: str, step: str, *words: str, secret: str = "") -> bool:
@@ -106,8 +115,9 @@ def add(report: Report, it: Lab) -> None:
     report.check("add: the CIB has no record of the addition", "addition" not in it.on("n1", "cibadmin", "--query").stdout)
 
 
-def fail_over_and_remove(report: Report, it: Lab, known: set[str]) -> None:
-    it.wait_for("the doctor has no new finding", lambda: checks(findings(it, ("n1", "n4"))) <= known)
+def fail_over_and_remove(report: Report, it: Lab) -> None:
+    everywhere = "n1", "n2", "n3", "n4"
+    report.check("add: the doctor has no complaint", it.becomes(lambda: not complaints(it, everywhere)), complaints(it, everywhere))
     it.on("n1", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
           '<rsc_location id="prefer-n4" rsc="pgsql-clone" role="Promoted" node="n4" score="100"/>')
     it.run("power", "off", "n1")
@@ -122,7 +132,8 @@ def fail_over_and_remove(report: Report, it: Lab, known: set[str]) -> None:
                  "(k=1)" in done.stdout + done.stderr and contract(it, primary).startswith("ANY 1 of"), done.stdout + done.stderr)
     rest = "n2", "n3", "n4"
     report.check("remove: no member lets n1 connect", it.becomes(lambda: not any(admits(it, node, "10.86.0.11") for node in rest)))
-    report.check("remove: the doctor has no new finding", it.becomes(lambda: checks(findings(it, rest)) <= known), findings(it, rest))
+    vote_remove(it, "n1", rest)
+    report.check("remove: the doctor has no complaint", it.becomes(lambda: not complaints(it, rest)), complaints(it, rest))
 
 
 def three_to_four(report: Report) -> None:
@@ -131,12 +142,10 @@ def three_to_four(report: Report) -> None:
         it.on("n1", *CLONE_MAX, "--set-parameter=clone-max", "--parameter-value=3")
         it.on("n1", "crm_resource", "--wait", timeout=300)
         it.sql("n4", "create table mine as select 1 as id")
-        known = checks(findings(it, ("n1", "n2")))
-        print("# the doctor's findings before the addition: %s" % sorted(known), flush=True)
         bad_input(report, it)
         load_start(it)
         add(report, it)
-        fail_over_and_remove(report, it, known)
+        fail_over_and_remove(report, it)
         it.run("workload", "stop")
         done = it.run("verify", check=False)
         report.check("add: no acknowledged commit was lost", done.returncode == 0, done.stdout + done.stderr)

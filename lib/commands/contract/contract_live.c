@@ -62,13 +62,12 @@ static enum vouch_error_code releases_check(struct contract_setting *it)
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	const char *member;
 
-	VOUCH_TRY(it->context.cluster_ops->notes_observe(
-		it->context.cluster, it->deadline, attributes, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, notes_observe, it->deadline, attributes));
 	member = vouch__unamendable_member(it->config, attributes);
 	if (member && !is_amending(it))
-		return vouch__error_set(
-			&it->error, VOUCH_E_CONFLICT,
-			"%s may have an earlier release of vouch", member);
+		return VOUCH_FAIL(it, CONFLICT,
+				  "%s may have an earlier release of vouch",
+				  member);
 	return VOUCH_OK;
 }
 
@@ -281,22 +280,16 @@ static enum vouch_error_code change_settle(struct contract_setting *it)
 }
 
 const struct vouch_step contract_live_steps[] = {
-	{ .name = "announce",
-	  .run = transition_record,
-	  .label = "announcing the new contract",
-	  .text = "Announce the new contract to the standbys." },
-	{ .name = "apply",
-	  .run = server_change,
-	  .label = "applying the new contract",
-	  .text = "Apply the new contract to the running primary." },
-	{ .name = "test",
-	  .run = barrier_commit,
-	  .label = "testing the new contract with a commit",
-	  .text = "Test the new contract with a commit." },
-	{ .name = "finish",
-	  .run = change_settle,
-	  .label = "recording the change",
-	  .text = "Record the change." },
+	VOUCH_FIXED_STEP("announce", transition_record,
+			 "announcing the new contract",
+			 "Announce the new contract to the standbys."),
+	VOUCH_FIXED_STEP("apply", server_change, "applying the new contract",
+			 "Apply the new contract to the running primary."),
+	VOUCH_FIXED_STEP("test", barrier_commit,
+			 "testing the new contract with a commit",
+			 "Test the new contract with a commit."),
+	VOUCH_FIXED_STEP("finish", change_settle, "recording the change",
+			 "Record the change."),
 	{ 0 },
 };
 
@@ -333,8 +326,8 @@ static enum vouch_error_code policy_steps_run(struct contract_setting *it)
 				 &it->snapshot.contract.in_force)) ||
 	    ((it->snapshot.contract.is_announced || is_amending(it)) &&
 	     !vouch__policy_is_amending(it->config)))
-		return vouch__error_set(
-			&it->error, VOUCH_E_BUSY,
+		return VOUCH_FAIL(
+			it, BUSY,
 			"another contract change is in progress. For details, "
 			"run: vouch contract show");
 	vouch__terms_of_config(it->config, &it->facts.wanted);

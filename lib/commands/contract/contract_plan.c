@@ -171,11 +171,10 @@ static int hears_of_it(const struct vouch_cluster_node *node)
 static enum vouch_error_code unaware_find(struct contract_setting *it)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
-	struct vouch_context *context = &it->context;
 	const struct vouch_config *config = it->config;
 	uint32_t count = VOUCH_NODES_MAX, j;
-	enum vouch_error_code code = context->cluster_ops->nodes_observe(
-		context->cluster, it->deadline, nodes, &count, &it->error);
+	enum vouch_error_code code =
+		VOUCH_CLUSTER(it, nodes_observe, it->deadline, nodes, &count);
 
 	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
 	     i++) {
@@ -203,22 +202,20 @@ static enum vouch_error_code cluster_observe(struct contract_setting *it)
 	struct vouch_context *context = &it->context;
 
 	if (!context->cluster_ops)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"Pacemaker does not manage %s on this node "
 			"(manager=none), and vouch can make this change only "
 			"through Pacemaker",
 			it->config->name);
 	if (!context->cluster)
 		return cluster_is_silent(it->config, &it->error);
-	VOUCH_TRY(context->cluster_ops->view_observe(
-		context->cluster, it->deadline, &view, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, view_observe, it->deadline, &view));
 	it->facts.quorate = view.quorate;
-	VOUCH_TRY(context->cluster_ops->managed_observe(
-		context->cluster, it->deadline, &it->facts.managed,
-		&it->error));
-	VOUCH_TRY(context->cluster_ops->recovery_observe(
-		context->cluster, it->deadline, &it->recovery, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, managed_observe, it->deadline,
+				&it->facts.managed));
+	VOUCH_TRY(VOUCH_CLUSTER(it, recovery_observe, it->deadline,
+				&it->recovery));
 	return unaware_find(it);
 }
 

@@ -52,8 +52,8 @@ static enum vouch_error_code operator_check(struct contract_setting *it,
 	    (vouch__contract_change_read(it->config, &change, VOUCH_IGNORED) ==
 		     VOUCH_OK &&
 	     change.epoch == epoch && !change.is_by_policy))
-		return vouch__error_set(
-			&it->error, VOUCH_E_BUSY,
+		return VOUCH_FAIL(
+			it, BUSY,
 			"another contract change is in progress. For details, "
 			"run: vouch contract show");
 	return VOUCH_OK;
@@ -76,14 +76,11 @@ static enum vouch_error_code change_write(struct contract_setting *it,
 
 static enum vouch_error_code managed_check(struct contract_setting *it)
 {
-	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
-
-	VOUCH_TRY(ops->managed_observe(it->context.cluster, it->deadline,
-				       &it->facts.managed, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, managed_observe, it->deadline,
+				&it->facts.managed));
 	if (it->facts.managed != VOUCH_YES)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"Pacemaker is not managing %s now",
-					it->config->name);
+		return VOUCH_FAIL(it, STATE, "Pacemaker is not managing %s now",
+				  it->config->name);
 	return VOUCH_OK;
 }
 
@@ -105,11 +102,9 @@ static enum vouch_error_code network_check(struct contract_setting *it,
 
 static enum vouch_error_code restart_check(struct contract_setting *it)
 {
-	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
-
 	VOUCH_TRY(managed_check(it));
-	VOUCH_TRY(ops->recovery_observe(it->context.cluster, it->deadline,
-					&it->recovery, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, recovery_observe, it->deadline,
+				&it->recovery));
 	VOUCH_TRY(vouch__policy_restart_check(&it->recovery, &it->error));
 	return it->context.engine->start_check(it->config, it->deadline, NULL,
 					       &it->error);
@@ -120,8 +115,7 @@ static enum vouch_error_code releases_check(struct contract_setting *it)
 	VOUCH_LOCAL(struct vouch_notes_told, published);
 	uint8_t is_earlier[VOUCH_NODES_MAX];
 
-	VOUCH_TRY(it->context.cluster_ops->notes_observe(
-		it->context.cluster, it->deadline, published, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, notes_observe, it->deadline, published));
 	vouch__earlier_releases_find(it->config, published, is_earlier);
 	return vouch__policy_releases_check(it->config, is_earlier, &it->error);
 }
@@ -144,9 +138,9 @@ static enum vouch_error_code replay_await(struct contract_setting *it,
 		if (probe.replayed_lsn >= received)
 			return VOUCH_OK;
 	} while (vouch__wait(patience, PAUSE_MS));
-	return vouch__error_set(&it->error, VOUCH_E_STATE,
-				"WAL replay on %s lags by more than %d seconds",
-				standby->name, REPLAY_MS / 1000);
+	return VOUCH_FAIL(it, STATE,
+			  "WAL replay on %s lags by more than %d seconds",
+			  standby->name, REPLAY_MS / 1000);
 }
 
 static enum vouch_error_code
@@ -312,10 +306,10 @@ static enum vouch_error_code set_step_take(struct contract_setting *it,
 					   const struct vouch_contract *wanted)
 {
 	if (contract_restart_cause(it))
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"a change of the synchronous set would "
-					"need a restart, because %s",
-					it->restart_cause);
+		return VOUCH_FAIL(it, STATE,
+				  "a change of the synchronous set would "
+				  "need a restart, because %s",
+				  it->restart_cause);
 	return live_step_take(it, kind, wanted);
 }
 

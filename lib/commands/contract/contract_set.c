@@ -137,8 +137,8 @@ static enum vouch_error_code next_epoch_await(struct contract_setting *it)
 		}
 		pause_for_pacemaker(it, &wait);
 	}
-	return vouch__error_set(
-		&it->error, VOUCH_E_TIMEOUT,
+	return VOUCH_FAIL(
+		it, TIMEOUT,
 		"timed out waiting for Pacemaker to restart PostgreSQL on %s. "
 		"To complete the change, repeat this command. To cancel the "
 		"change, run on %s: vouch contract set --abort",
@@ -160,8 +160,8 @@ static enum vouch_error_code authority_await(struct contract_setting *it)
 			return VOUCH_OK;
 		pause_for_pacemaker(it, &wait);
 	}
-	return vouch__error_set(
-		&it->error, VOUCH_E_TIMEOUT,
+	return VOUCH_FAIL(
+		it, TIMEOUT,
 		"PostgreSQL on %s was restarted, but is not the primary yet. "
 		"To see why, run: vouch status",
 		it->config->node);
@@ -228,17 +228,16 @@ enum vouch_error_code contract_apply(struct contract_setting *it)
 	/* Pacemaker's record may have changed during the confirmation. */
 	code = record_await(it);
 	if (code == VOUCH_OK)
-		code = it->context.cluster_ops->restart(
-			it->context.cluster, it->deadline, it->config->node,
-			&it->error);
+		code = VOUCH_CLUSTER(it, restart, it->deadline,
+				     it->config->node);
 	if (code == VOUCH_OK)
 		code = next_epoch_await(it);
 	if (code == VOUCH_OK && strcmp(holder, it->config->node) != 0)
-		code = vouch__error_set(&it->error, VOUCH_E_STATE,
-					"%s became the primary in the "
-					"meantime, which cancelled the change. "
-					"Repeat this command on that node",
-					holder);
+		code = VOUCH_FAIL(it, STATE,
+				  "%s became the primary in the "
+				  "meantime, which cancelled the change. "
+				  "Repeat this command on that node",
+				  holder);
 	if (code == VOUCH_OK)
 		code = authority_await(it);
 	if (code != VOUCH_OK)
@@ -260,10 +259,10 @@ static enum vouch_error_code commit_test(struct contract_setting *it)
 	    (it->snapshot.local.contract_pinned != VOUCH_YES ||
 	     !vouch__terms_equal(&it->snapshot.contract.in_force,
 				 &it->facts.wanted)))
-		code = vouch__error_set(&it->error, VOUCH_E_STATE,
-					"PostgreSQL was started with a "
-					"different contract. To see that "
-					"contract, run: vouch contract show");
+		code = VOUCH_FAIL(it, STATE,
+				  "PostgreSQL was started with a "
+				  "different contract. To see that "
+				  "contract, run: vouch contract show");
 	if (code == VOUCH_OK)
 		code = vouch__admin_of(it->config)
 			       ->contract_write(
@@ -370,8 +369,8 @@ static enum vouch_error_code recheck(struct contract_setting *it)
 	if (it->facts.log.epoch != epoch || it->step != step ||
 	    it->facts.is_live != was_live ||
 	    vouch__change_is_alone(&it->facts) != was_alone)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"the cluster has changed since the plan was shown. Run "
 			"the same command again");
 	return VOUCH_OK;
@@ -384,22 +383,16 @@ static enum vouch_error_code verify(struct contract_setting *it)
 }
 
 static const struct vouch_step change_steps[] = {
-	{ .name = "announce",
-	  .run = announce,
-	  .label = "announcing the new contract",
-	  .text = "Announce the new contract to the standbys." },
-	{ .name = "apply",
-	  .run = contract_apply,
-	  .label = "Pacemaker is restarting PostgreSQL",
-	  .text = "Restart the primary with the new contract." },
-	{ .name = "test",
-	  .run = commit_test,
-	  .label = "testing the new contract with a commit",
-	  .text = "Test the new contract with a commit." },
-	{ .name = "finish",
-	  .run = finish,
-	  .label = "recording the change",
-	  .text = "Record the change." },
+	VOUCH_FIXED_STEP("announce", announce, "announcing the new contract",
+			 "Announce the new contract to the standbys."),
+	VOUCH_FIXED_STEP("apply", contract_apply,
+			 "Pacemaker is restarting PostgreSQL",
+			 "Restart the primary with the new contract."),
+	VOUCH_FIXED_STEP("test", commit_test,
+			 "testing the new contract with a commit",
+			 "Test the new contract with a commit."),
+	VOUCH_FIXED_STEP("finish", finish, "recording the change",
+			 "Record the change."),
 	{ 0 },
 };
 
@@ -424,14 +417,10 @@ static const struct vouch_procedure live_change = {
 };
 
 static const struct vouch_step abort_steps[] = {
-	{ .name = "cancel",
-	  .run = take_back,
-	  .label = "cancelling the announced change",
-	  .text = "Cancel the announced change." },
-	{ .name = "finish",
-	  .run = finish,
-	  .label = "recording the cancellation",
-	  .text = "Record the cancellation." },
+	VOUCH_FIXED_STEP("cancel", take_back, "cancelling the announced change",
+			 "Cancel the announced change."),
+	VOUCH_FIXED_STEP("finish", finish, "recording the cancellation",
+			 "Record the cancellation."),
 	{ 0 },
 };
 

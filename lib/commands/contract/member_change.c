@@ -58,9 +58,6 @@ struct change {
 	struct vouch_error error;
 };
 
-#define REFUSE(it, ...)                                                        \
-	vouch__error_set(&(it)->error, VOUCH_E_STATE, __VA_ARGS__)
-
 static enum vouch_error_code cluster_open(struct change *it)
 {
 	it->deadline = vouch__deadline_in(QUERY_MS);
@@ -70,8 +67,8 @@ static enum vouch_error_code cluster_open(struct change *it)
 		return VOUCH_OK;
 	return it->context.cluster_ops
 		       ? cluster_is_silent(it->config, &it->error)
-		       : vouch__error_set(
-				 &it->error, VOUCH_E_CLUSTER,
+		       : VOUCH_FAIL(
+				 it, CLUSTER,
 				 "Pacemaker does not manage %s on this node. "
 				 "To change the members, edit the "
 				 "configuration file in " VOUCH_SYSCONFDIR
@@ -134,8 +131,8 @@ static enum vouch_error_code list_await(struct change *it)
 			      : !member)
 			return VOUCH_OK;
 	} while (vouch__wait(it->deadline, VOUCH_POLL_MS));
-	return vouch__error_set(
-		&it->error, VOUCH_E_TIMEOUT,
+	return VOUCH_FAIL(
+		it, TIMEOUT,
 		"Pacemaker has not passed the new member list to the resource "
 		"agent on %s yet. Repeat this command in a minute. To see what "
 		"Pacemaker is doing, run: crm_mon -1",
@@ -152,8 +149,7 @@ static enum vouch_error_code first_k_fit(struct change *it)
 	if (it->first_k < (int)after)
 		return VOUCH_OK;
 	VOUCH_PRINT(k, "%u", after / 2);
-	return it->context.cluster_ops->parameter_set(
-		it->context.cluster, it->deadline, "k", k, &it->error);
+	return VOUCH_CLUSTER(it, parameter_set, it->deadline, "k", k);
 }
 
 static int list_is_due(struct change *it, char *text)
@@ -171,9 +167,8 @@ static enum vouch_error_code list_set(struct change *it)
 	if (!it->stays)
 		VOUCH_TRY(first_k_fit(it));
 	list_make(it);
-	VOUCH_TRY(it->context.cluster_ops->parameter_set(
-		it->context.cluster, it->deadline, "members", it->list,
-		&it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, parameter_set, it->deadline, "members",
+				it->list));
 	vouch__call_changed(it->call, "%s is %s of %s.", it->member.name,
 			    it->stays ? "on the member list"
 				      : "no longer a member",
@@ -231,8 +226,8 @@ static enum vouch_error_code live_await(struct change *it)
 		if (can_be_live(it))
 			return VOUCH_OK;
 	} while (vouch__wait(patience, VOUCH_POLL_MS));
-	return REFUSE(
-		it,
+	return VOUCH_FAIL(
+		it, STATE,
 		"the change now needs a restart of the primary, which the plan "
 		"did not show. Run the same command again");
 }
@@ -344,9 +339,8 @@ static enum vouch_error_code confirm(struct change *it)
 
 static enum vouch_error_code ban_set(struct change *it, int is_banned)
 {
-	return it->context.cluster_ops->node_bar(it->context.cluster,
-						 it->deadline, it->member.name,
-						 is_banned, &it->error);
+	return VOUCH_CLUSTER(it, node_bar, it->deadline, it->member.name,
+			     is_banned);
 }
 
 static enum vouch_error_code mark_change(struct change *it,
@@ -358,9 +352,8 @@ static enum vouch_error_code mark_change(struct change *it,
 		.member_count = it->config->member_count + !it->is_listed
 	};
 
-	return it->context.cluster_ops->site_change(
-		it->context.cluster, vouch__deadline_in(FOLLOW_MS), &change,
-		&it->error);
+	return VOUCH_CLUSTER(it, site_change, vouch__deadline_in(FOLLOW_MS),
+			     &change);
 }
 
 /* The node is in the contract now, or it will never join. */
@@ -383,19 +376,19 @@ static enum vouch_error_code newcomer_check(struct change *it)
 
 	if (it->is_listed && !has_address(&it->present, &it->member)) {
 		list_add(it, &it->member);
-		return REFUSE(it,
-			      "%s is already a member, with a "
-			      "different address. To change the "
-			      "address, run: vouch member move %s",
-			      it->member.name, it->list);
+		return VOUCH_FAIL(it, STATE,
+				  "%s is already a member, with a "
+				  "different address. To change the "
+				  "address, run: vouch member move %s",
+				  it->member.name, it->list);
 	}
 	VOUCH_TRY(list_check(it));
 	VOUCH_TRY(member_node(&it->context, it->deadline, it->member.name,
 			      &node, &it->error));
 	if (node.online == VOUCH_YES)
 		return terms_choose(it);
-	return REFUSE(
-		it,
+	return VOUCH_FAIL(
+		it, STATE,
 		"%s is not online in the Pacemaker cluster. If it is a new "
 		"node, run: pcs cluster node add %s --start",
 		it->member.name, it->member.name);
@@ -429,8 +422,8 @@ static enum vouch_error_code standby_await(struct change *it)
 			    it->member.name, vouch__probe_is_standby))
 			return VOUCH_OK;
 	} while (vouch__progress_wait(&wait, VOUCH_POLL_MS));
-	return vouch__error_set(
-		&it->error, VOUCH_E_TIMEOUT,
+	return VOUCH_FAIL(
+		it, TIMEOUT,
 		"the new member is not running as a standby yet, so it is not "
 		"a synchronous standby. Repeat this command when the standby "
 		"is running. If %s has no base backup yet, run: vouch member "
@@ -440,19 +433,15 @@ static enum vouch_error_code standby_await(struct change *it)
 
 static const struct vouch_step add_steps[] = {
 	STEP_LIST,
-	{ .name = "start",
-	  .run = start,
-	  .label = "starting the new member",
-	  .text = "Let Pacemaker start its server." },
+	VOUCH_FIXED_STEP("start", start, "starting the new member",
+			 "Let Pacemaker start its server."),
 	{ .name = "await",
 	  .run = standby_await,
 	  .label = "waiting for the new member to run as a standby",
 	  .text = "Wait until the server runs as a standby.",
 	  .only_waits = 1 },
-	{ .name = "contract",
-	  .run = contract_change,
-	  .label = "changing the contract",
-	  .text = "Add the node to the contract." },
+	VOUCH_FIXED_STEP("contract", contract_change, "changing the contract",
+			 "Add the node to the contract."),
 	{ 0 },
 };
 
@@ -513,8 +502,7 @@ static enum vouch_error_code address_choose(struct change *it)
 	VOUCH_LOCAL(struct vouch_site, site);
 	char list[VOUCH_IPS_SIZE] = "";
 
-	VOUCH_TRY(it->context.cluster_ops->site_observe(
-		it->context.cluster, it->deadline, site, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, site_observe, it->deadline, site));
 	VOUCH_EACH (node, site->nodes, site->node_count)
 		if (strcmp(node->name, it->member.name) == 0)
 			(void)vouch__addresses_add(node->host, 0, list);
@@ -522,11 +510,12 @@ static enum vouch_error_code address_choose(struct change *it)
 	it->member.port =
 		vouch__config_member(it->config, it->config->node)->port;
 	return list[0] ? VOUCH_OK
-		       : REFUSE(it,
-				"Corosync has no address for %s. If it is a "
-				"new node, run: pcs cluster node add %s "
-				"--start",
-				it->member.name, it->member.name);
+		       : VOUCH_FAIL(
+				 it, STATE,
+				 "Corosync has no address for %s. If it is a "
+				 "new node, run: pcs cluster node add %s "
+				 "--start",
+				 it->member.name, it->member.name);
 }
 
 /* An offline member renews its pg_hba.conf when it returns. */
@@ -537,28 +526,26 @@ static enum vouch_error_code cluster_check(struct change *it)
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = it->config;
 
-	VOUCH_TRY(it->context.cluster_ops->setup_observe(
-		it->context.cluster, it->deadline, fencing, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, setup_observe, it->deadline, fencing));
 	if (vouch__lacks_fence_device(config, fencing, it->member.name))
-		return REFUSE(
-			it,
+		return VOUCH_FAIL(
+			it, STATE,
 			"Pacemaker has no fence device for %s (P6-A1). "
 			"Configure one first: see fencing.md in the manual",
 			it->member.name);
 	if (config->continues_alone)
-		return REFUSE(
-			it,
+		return VOUCH_FAIL(
+			it, STATE,
 			"without_standby=continue needs exactly two "
 			"members. To turn it off first, run: crm_resource "
 			"--resource %s --delete-parameter without_standby",
 			config->name);
-	VOUCH_TRY(it->context.cluster_ops->notes_observe(
-		it->context.cluster, it->deadline, published, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, notes_observe, it->deadline, published));
 	VOUCH_EACH (member, config->members, config->member_count) {
 		vouch__testimony_of(published, member->name, testimony);
 		if (testimony->told && !testimony->admits_members)
-			return REFUSE(
-				it,
+			return VOUCH_FAIL(
+				it, STATE,
 				"%s has an earlier release of vouch, which "
 				"would not let %s connect. Upgrade vouch "
 				"on that node first",
@@ -572,12 +559,14 @@ static enum vouch_error_code invitation_check(struct change *it)
 	VOUCH_TRY(token_issue(it, 1));
 	VOUCH_TRY(newcomer_check(it));
 	if (it->is_listed && !vouch__policy_omits(it->config, it->member.name))
-		return REFUSE(it,
-			      "%s is already a member. To replace its machine, "
-			      "run: vouch setup --invite",
-			      it->member.name);
+		return VOUCH_FAIL(
+			it, STATE,
+			"%s is already a member. To replace its machine, "
+			"run: vouch setup --invite",
+			it->member.name);
 	if (it->terms.k > (int)it->terms.member_count)
-		return REFUSE(it, "--k is more than the number of standbys");
+		return VOUCH_FAIL(it, STATE,
+				  "--k is more than the number of standbys");
 	return cluster_check(it);
 }
 
@@ -597,17 +586,15 @@ static enum vouch_error_code hold(struct change *it)
 }
 
 static const struct vouch_step invitation_steps[] = {
-	{ .name = "hold",
-	  .run = hold,
-	  .label = "reserving an instance for the node",
-	  .text = "Let Pacemaker start the node's server after 'vouch join', "
-		  "and raise clone-max if necessary. The primary then adds "
-		  "the node to the contract." },
+	VOUCH_FIXED_STEP(
+		"hold", hold, "reserving an instance for the node",
+		"Let Pacemaker start the node's server after 'vouch join', "
+		"and raise clone-max if necessary. The primary then adds "
+		"the node to the contract."),
 	STEP_LIST,
-	{ .name = "word",
-	  .run = token,
-	  .label = "issuing the join token",
-	  .text = "Print a join token, which is valid for one hour at most." },
+	VOUCH_FIXED_STEP(
+		"word", token, "issuing the join token",
+		"Print a join token, which is valid for one hour at most."),
 	{ 0 },
 };
 
@@ -671,10 +658,10 @@ static enum vouch_error_code leaver_check(struct change *it)
 	if (!it->is_listed)
 		return VOUCH_OK;
 	if (config->member_count - config->kept_count <= 2)
-		return REFUSE(it,
-			      "%s would be the only member, so no "
-			      "failover would be possible (P6-S1)",
-			      config->node);
+		return VOUCH_FAIL(it, STATE,
+				  "%s would be the only member, so no "
+				  "failover would be possible (P6-S1)",
+				  config->node);
 	/* Half of the members must store the grant that omits the node. */
 	if (vouch__announcement_check(&it->context, 0, &it->error) == VOUCH_OK)
 		return VOUCH_OK;
@@ -685,11 +672,12 @@ static enum vouch_error_code leaver_check(struct change *it)
 
 static void removal_introduce(struct change *it, FILE *plan)
 {
-	(void)fprintf(plan,
-		      "%s will be removed from %s, and its server will be "
-		      "stopped permanently.\n"
-		      "Its data directory is kept.\n",
-		      it->member.name, it->config->name);
+	(void)fprintf(
+		plan,
+		"%s will be removed from %s, and its server will be "
+		"stopped permanently.\n"
+		"It keeps its data directory, and its vote in Corosync.\n",
+		it->member.name, it->config->name);
 	effects_introduce(it, plan);
 }
 
@@ -705,10 +693,10 @@ static enum vouch_error_code contract_recheck(struct change *it)
 				   VOUCH_GRANTED_STANDING);
 	if (!last || strcmp(last->holder, it->config->node) == 0)
 		return VOUCH_OK;
-	return vouch__error_set(&it->error, VOUCH_E_CONFLICT,
-				"%s became the primary in the meantime. Repeat "
-				"this command on the primary",
-				last->holder);
+	return VOUCH_FAIL(it, CONFLICT,
+			  "%s became the primary in the meantime. Repeat "
+			  "this command on the primary",
+			  last->holder);
 }
 
 /* The node's agent stops the server only while the node is a member. */
@@ -736,11 +724,11 @@ static enum vouch_error_code stop(struct change *it)
 	answer = vouch__node_await(&it->context, &wait, &it->error);
 	if (answer != VOUCH_NO)
 		return answer == VOUCH_YES ? VOUCH_OK : it->error.code;
-	return vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
-				"Pacemaker has not stopped the server on %s "
-				"yet. Repeat this command in a minute. To see "
-				"what Pacemaker is doing, run: crm_mon -1",
-				wait.name);
+	return VOUCH_FAIL(it, TIMEOUT,
+			  "Pacemaker has not stopped the server on %s "
+			  "yet. Repeat this command in a minute. To see "
+			  "what Pacemaker is doing, run: crm_mon -1",
+			  wait.name);
 }
 
 /* The slot would retain WAL up to slot_keep. A failure is only reported. */
@@ -754,19 +742,14 @@ static enum vouch_error_code slot_drop(struct change *it)
 }
 
 static const struct vouch_step remove_steps[] = {
-	{ .name = "contract",
-	  .run = contract_change,
-	  .label = "changing the contract",
-	  .text = "Remove the node from the contract." },
-	{ .name = "stop",
-	  .run = stop,
-	  .label = "stopping the member",
-	  .text = "Ban the database from the node." },
+	VOUCH_FIXED_STEP("contract", contract_change, "changing the contract",
+			 "Remove the node from the contract."),
+	VOUCH_FIXED_STEP("stop", stop, "stopping the member",
+			 "Ban the database from the node."),
 	STEP_LIST,
-	{ .name = "slot",
-	  .run = slot_drop,
-	  .label = "dropping the member's replication slot",
-	  .text = "Drop the node's replication slot." },
+	VOUCH_FIXED_STEP("slot", slot_drop,
+			 "dropping the member's replication slot",
+			 "Drop the node's replication slot."),
 	{ 0 },
 };
 

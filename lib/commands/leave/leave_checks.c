@@ -19,9 +19,6 @@ static VOUCH_TABLE(note_shape, note,
 	VOUCH_FIELD(note, epoch, "epoch", U64),
 );
 
-#define REFUSE(it, ...)                                                        \
-	vouch__error_set(&(it)->error, VOUCH_E_STATE, __VA_ARGS__)
-
 /* Under Pacemaker a journal alone proves nothing, because the journal of a
  * former primary may end with its own grant. */
 static enum vouch_error_code grant_read(struct leave *it)
@@ -53,9 +50,8 @@ enum vouch_error_code leave_inspect(struct leave *it)
 		VOUCH_TRY(
 			cluster_is_quorate(context, it->deadline, &it->error));
 	if (context->cluster)
-		VOUCH_TRY(context->cluster_ops->removal->observe(
-			context->cluster, it->deadline, &it->cluster,
-			&it->error));
+		VOUCH_TRY(VOUCH_CLUSTER(it, removal->observe, it->deadline,
+					&it->cluster));
 	VOUCH_TRY(grant_read(it));
 	members_ask(context, it->deadline, it->probes);
 	memset(&it->local, 0, sizeof(it->local));
@@ -83,11 +79,12 @@ static int rival_find(const struct leave *it)
 
 static enum vouch_error_code elsewhere(struct leave *it, const char *primary)
 {
-	return REFUSE(it,
-		      "only the primary (%s) can continue without vouch "
-		      "(P6-A1). To remove only %s, add --node. To remove vouch "
-		      "from all nodes, first run on %s: vouch leave",
-		      primary, it->config->node, primary);
+	return VOUCH_FAIL(
+		it, STATE,
+		"only the primary (%s) can continue without vouch "
+		"(P6-A1). To remove only %s, add --node. To remove vouch "
+		"from all nodes, first run on %s: vouch leave",
+		primary, it->config->node, primary);
 }
 
 /* --- the primary --- */
@@ -131,15 +128,16 @@ enum vouch_error_code leave_primary_check(struct leave *it)
 	if (it->grant.epoch != 0 && !is_own(it, it->grant.holder))
 		return elsewhere(it, it->grant.holder);
 	if (rival >= 0)
-		return REFUSE(it,
-			      "%s accepts writes, so %s must not become a "
-			      "standalone primary (P6-A1). To see which node "
-			      "should be the primary, run: vouch status",
-			      config->members[rival].name, config->node);
+		return VOUCH_FAIL(
+			it, STATE,
+			"%s accepts writes, so %s must not become a "
+			"standalone primary (P6-A1). To see which node "
+			"should be the primary, run: vouch status",
+			config->members[rival].name, config->node);
 	if (!vouch__cluster_grant_happened(&it->grant) ||
 	    !was_seen_as_primary(it))
-		return REFUSE(
-			it,
+		return VOUCH_FAIL(
+			it, STATE,
 			"%s is not running as the primary, and only a running "
 			"primary can continue without vouch (P6-A1). To see "
 			"how to get a primary, run: vouch status",
@@ -151,13 +149,14 @@ enum vouch_error_code leave_primary_check(struct leave *it)
 		if (!is_own(it, config->members[i].name) &&
 		    (it->probes[i].in_recovery != VOUCH_YES ||
 		     it->probes[i].epoch > it->grant.epoch))
-			return REFUSE(it,
-				      "%s does not respond as a standby of %s, "
-				      "so it may be a primary (P6-A1). To "
-				      "start it as a standby, run on %s: vouch "
-				      "start",
-				      config->members[i].name, config->node,
-				      config->members[i].name);
+			return VOUCH_FAIL(
+				it, STATE,
+				"%s does not respond as a standby of %s, "
+				"so it may be a primary (P6-A1). To "
+				"start it as a standby, run on %s: vouch "
+				"start",
+				config->members[i].name, config->node,
+				config->members[i].name);
 	return VOUCH_OK;
 }
 
@@ -197,20 +196,20 @@ static enum vouch_error_code alone_check(struct leave *it)
 			.name;
 
 	if (is_own(it, it->grant.holder))
-		return REFUSE(
-			it,
+		return VOUCH_FAIL(
+			it, STATE,
 			"%s is the primary, and cannot leave alone (P6-A1). To "
 			"remove vouch from all nodes, omit --node. To move the "
 			"primary first, run: vouch switchover %s",
 			node, other);
 	if (it->cluster.has_resource && is_member(it))
-		return REFUSE(it,
-			      "%s is still a member, and commits may wait for "
-			      "it (P6-S1). Before you repeat this command, run "
-			      "on %s: vouch member remove %s",
-			      node,
-			      it->grant.epoch != 0 ? it->grant.holder : other,
-			      node);
+		return VOUCH_FAIL(
+			it, STATE,
+			"%s is still a member, and commits may wait for "
+			"it (P6-S1). Before you repeat this command, run "
+			"on %s: vouch member remove %s",
+			node, it->grant.epoch != 0 ? it->grant.holder : other,
+			node);
 	return VOUCH_OK;
 }
 
@@ -222,9 +221,8 @@ leave_nodes_read(struct leave *it,
 		 uint32_t *count)
 {
 	*count = VOUCH_NODES_MAX;
-	return it->context.cluster_ops->nodes_observe(
-		it->context.cluster, vouch__deadline_in(LEAVE_CHECK_MS), nodes,
-		count, &it->error);
+	return VOUCH_CLUSTER(it, nodes_observe,
+			     vouch__deadline_in(LEAVE_CHECK_MS), nodes, count);
 }
 
 /* The primary is stopped only if Pacemaker can stop all other servers. */
@@ -235,12 +233,11 @@ static enum vouch_error_code stop_check(struct leave *it)
 	uint32_t count = 0;
 
 	VOUCH_TRY(cluster_is_acting(&it->context, it->deadline, &it->error));
-	VOUCH_TRY(it->context.cluster_ops->resource_observe(
-		it->context.cluster, it->deadline, state, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, resource_observe, it->deadline, state));
 	VOUCH_EACH (node, state->nodes, state->count)
 		if (node->maintenance == VOUCH_YES)
-			return REFUSE(
-				it,
+			return VOUCH_FAIL(
+				it, STATE,
 				"Pacemaker cannot stop PostgreSQL on %s, which "
 				"is in maintenance mode. To end maintenance "
 				"mode, run: crm_attribute --node %s --name "
@@ -249,15 +246,15 @@ static enum vouch_error_code stop_check(struct leave *it)
 	VOUCH_TRY(leave_nodes_read(it, nodes, &count));
 	VOUCH_EACH (node, nodes, count) {
 		if (node->online != VOUCH_YES && !member_is_stopped(node))
-			return REFUSE(
-				it,
+			return VOUCH_FAIL(
+				it, STATE,
 				"%s is unreachable and was not fenced, so "
 				"PostgreSQL may still be running there "
 				"(P6-A1). For details, run: vouch status",
 				node->name);
 		if (node->online == VOUCH_YES && node->promotion_failed)
-			return REFUSE(
-				it,
+			return VOUCH_FAIL(
+				it, STATE,
 				"Pacemaker has blocked the resource on %s, "
 				"because its promotion was vetoed. To clear "
 				"the failure, run: crm_resource --cleanup "
@@ -278,13 +275,13 @@ static enum vouch_error_code name_check(struct leave *it)
 
 	if (!it->context.cluster)
 		return VOUCH_OK;
-	VOUCH_TRY(it->context.cluster_ops->name_observe(
-		it->context.cluster, it->deadline, name, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, name_observe, it->deadline, name));
 	if (!is_own(it, vouch__call_node(it->call, name)))
-		return REFUSE(it,
-			      "this node is %s. To remove %s, run on %s: vouch "
-			      "leave --node",
-			      name, it->config->node, it->config->node);
+		return VOUCH_FAIL(
+			it, STATE,
+			"this node is %s. To remove %s, run on %s: vouch "
+			"leave --node",
+			name, it->config->node, it->config->node);
 	return VOUCH_OK;
 }
 
@@ -316,11 +313,11 @@ static enum vouch_error_code role_find(struct leave *it)
 	if (!writes && it->grant.epoch == 0)
 		return VOUCH_OK;
 	if (it->cluster.is_foreign)
-		return REFUSE(it,
-			      "another resource agent manages %s. Run this "
-			      "command on its primary first. To find the "
-			      "primary, run: crm_mon -1",
-			      it->config->name);
+		return VOUCH_FAIL(it, STATE,
+				  "another resource agent manages %s. Run this "
+				  "command on its primary first. To find the "
+				  "primary, run: crm_mon -1",
+				  it->config->name);
 	it->is_primary = it->restarts = 1;
 	return restart_check(it);
 }
@@ -333,32 +330,37 @@ enum vouch_error_code leave_plan(struct leave *it)
 	VOUCH_TRY(name_check(it));
 	if (it->cluster.is_entangled ||
 	    (it->cluster.is_foreign && it->local.incarnation[0] != '\0'))
-		return REFUSE(it,
-			      "resource %s is not a clone that contains only "
-			      "ocf:vouch:postgresql. For the manual steps, see "
-			      "remove-vouch.md in the manual, or "
-			      "migrate-from-paf.md for the guard",
-			      it->config->name);
+		return VOUCH_FAIL(
+			it, STATE,
+			"resource %s is not a clone that contains only "
+			"ocf:vouch:postgresql. For the manual steps, see "
+			"remove-vouch.md in the manual, or "
+			"migrate-from-paf.md for the guard",
+			it->config->name);
 	if (it->cluster.has_resource && vouch__grant_is_ceded(&it->grant))
-		return REFUSE(it,
-			      "this cluster is a standby site, and cannot "
-			      "continue on its own (P6-A1). To remove a site, "
-			      "see two-sites.md in the manual");
+		return VOUCH_FAIL(
+			it, STATE,
+			"this cluster is a standby site, and cannot "
+			"continue on its own (P6-A1). To remove a site, "
+			"see two-sites.md in the manual");
 	if (it->is_alone)
 		return alone_check(it);
 	if (vouch__sites_read(it->config, &sites, VOUCH_IGNORED) == VOUCH_OK)
 		return vouch__grant_is_ceded(&it->grant)
-			       ? REFUSE(it, "this cluster was a standby site, "
+			       ? VOUCH_FAIL(it, STATE,
+					    "this cluster was a standby site, "
 					    "and has no primary to keep "
 					    "(P6-A1). On each of its nodes, "
 					    "run: vouch leave --node")
-			       : REFUSE(it,
-					"standby site %s could take over while "
-					"this primary runs without vouch, "
-					"which would cause split brain "
-					"(P6-A1). First run: vouch site remove "
-					"%s",
-					sites.other, sites.other);
+			       : VOUCH_FAIL(it, STATE,
+					    "standby site %s could take over "
+					    "while "
+					    "this primary runs without vouch, "
+					    "which would cause split brain "
+					    "(P6-A1). First run: vouch site "
+					    "remove "
+					    "%s",
+					    sites.other, sites.other);
 	VOUCH_TRY(role_find(it));
 	return leave_is_run_by_cluster(it) ? stop_check(it) : VOUCH_OK;
 }

@@ -169,18 +169,18 @@ options_check(struct leave *it, const struct vouch_leave_options *options)
 	const int has_manager = strcmp(call->configured_manager, "none") != 0;
 
 	if (geteuid() != 0)
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"this command must be run as root");
+		return VOUCH_FAIL(it, ARGUMENT,
+				  "this command must be run as root");
 	if (strcmp(call->configured_manager, call->config.manager) != 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_ARGUMENT,
+		return VOUCH_FAIL(
+			it, ARGUMENT,
 			"only the configured cluster manager knows which node "
 			"may accept writes (P6-A1). Run the same command "
 			"without --cluster");
 	if (options->has_bare_node && !has_manager)
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"a single node can leave only if "
-					"Pacemaker manages the database");
+		return VOUCH_FAIL(it, ARGUMENT,
+				  "a single node can leave only if "
+				  "Pacemaker manages the database");
 	/* "vouch leave --node n1" must never take vouch away from all nodes. */
 	it->is_alone = has_manager &&
 		       (options->has_bare_node || options->has_named_node);

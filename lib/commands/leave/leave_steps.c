@@ -62,9 +62,8 @@ static enum vouch_error_code losses_keep(struct leave *it)
 			      it->config->state_dir));
 	before = vouch__whole_read(path);
 	if (!before && errno != ENOENT)
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not read file %s: %s", path,
-					strerror(errno));
+		return VOUCH_FAIL(it, IO, "could not read file %s: %s", path,
+				  strerror(errno));
 	out = open_memstream(&text, &size);
 	if (out && before)
 		(void)fputs(before, out);
@@ -93,8 +92,8 @@ static enum vouch_error_code stop_await(struct leave *it)
 		if (at == count)
 			return VOUCH_OK;
 		if (!vouch__wait(it->deadline, VOUCH_POLL_MS))
-			return vouch__error_set(
-				&it->error, VOUCH_E_TIMEOUT,
+			return VOUCH_FAIL(
+				it, TIMEOUT,
 				"Pacemaker has not stopped PostgreSQL on %s "
 				"yet. To see what Pacemaker is doing, run: "
 				"crm_mon -1",
@@ -162,8 +161,7 @@ static int resource_is_due(struct leave *it, char *text)
 
 static enum vouch_error_code resource_remove(struct leave *it)
 {
-	VOUCH_TRY(it->context.cluster_ops->removal->resource_remove(
-		it->context.cluster, it->deadline, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, removal->resource_remove, it->deadline));
 	/* A member that misses the removal could promote its standby. */
 	if (it->restarts)
 		VOUCH_TRY(vouch__receipts_await(&it->context, VOUCH_NO_MEMBERS,
@@ -180,8 +178,7 @@ static int records_are_due(struct leave *it, char *text)
 
 static enum vouch_error_code records_remove(struct leave *it)
 {
-	return it->context.cluster_ops->removal->records_remove(
-		it->context.cluster, it->deadline, &it->error);
+	return VOUCH_CLUSTER(it, removal->records_remove, it->deadline);
 }
 
 /* --- the system's programs --- */
@@ -201,9 +198,9 @@ static enum vouch_error_code run(struct leave *it, const char *const *argv)
 
 	if (failure == 0 && vouch__program_end(child, it->deadline) == 0)
 		return VOUCH_OK;
-	return vouch__error_set(
-		&it->error, VOUCH_E_IO, "%s failed: %s", argv[0],
-		failure != 0 ? strerror(failure) : "see its output above");
+	return VOUCH_FAIL(it, IO, "%s failed: %s", argv[0],
+			  failure != 0 ? strerror(failure)
+				       : "see its output above");
 }
 
 static enum vouch_error_code systemctl(struct leave *it, const char *verb,
@@ -370,11 +367,11 @@ static enum vouch_error_code writable_await(struct leave *it)
 			return VOUCH_OK;
 		if (it->local.state != VOUCH_RUN_STARTING ||
 		    !vouch__wait(it->deadline, VOUCH_POLL_MS))
-			return vouch__error_set(&it->error, VOUCH_E_ENGINE,
-						"PostgreSQL on %s does not "
-						"accept writes yet. See the "
-						"server log for the cause",
-						it->config->node);
+			return VOUCH_FAIL(it, ENGINE,
+					  "PostgreSQL on %s does not "
+					  "accept writes yet. See the "
+					  "server log for the cause",
+					  it->config->node);
 	}
 }
 
@@ -390,8 +387,8 @@ static enum vouch_error_code server_start(struct leave *it)
 {
 	VOUCH_TRY(leave_inspect(it));
 	if (it->cluster.has_resource)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"the resource was added to Pacemaker again while this "
 			"command was running (P6-A1)");
 	VOUCH_TRY(leave_primary_check(it));
@@ -544,23 +541,19 @@ static enum vouch_error_code files_remove(struct leave *it)
 }
 
 const struct vouch_step leave_steps[] = {
-	{ .name = "losses", .is_due = losses_are_due, .run = losses_keep },
-	{ .name = "stop", .is_due = stop_is_due, .run = resource_stop },
-	{ .name = "resource",
-	  .is_due = resource_is_due,
-	  .run = resource_remove },
-	{ .name = "units", .is_due = units_are_due, .run = units_disable },
+	VOUCH_STEP("losses", losses_are_due, losses_keep),
+	VOUCH_STEP("stop", stop_is_due, resource_stop),
+	VOUCH_STEP("resource", resource_is_due, resource_remove),
+	VOUCH_STEP("units", units_are_due, units_disable),
 	{ .name = "settings",
 	  .text = "remove vouch's settings from PostgreSQL on this node, and "
 		  "keep the data",
 	  .run = server_release },
-	{ .name = "drop-ins", .is_due = unlock_is_due, .run = service_unlock },
-	{ .name = "service", .is_due = service_is_due, .run = service_enable },
-	{ .name = "start", .is_due = start_is_due, .run = server_start },
-	{ .name = "database",
-	  .is_due = database_is_due,
-	  .run = database_clean },
-	{ .name = "records", .is_due = records_are_due, .run = records_remove },
-	{ .name = "files", .is_due = files_are_due, .run = files_remove },
+	VOUCH_STEP("drop-ins", unlock_is_due, service_unlock),
+	VOUCH_STEP("service", service_is_due, service_enable),
+	VOUCH_STEP("start", start_is_due, server_start),
+	VOUCH_STEP("database", database_is_due, database_clean),
+	VOUCH_STEP("records", records_are_due, records_remove),
+	VOUCH_STEP("files", files_are_due, files_remove),
 	{ .name = NULL },
 };

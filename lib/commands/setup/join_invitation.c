@@ -253,9 +253,8 @@ static enum vouch_error_code password_add(struct setup_run *it,
 	VOUCH_OWNED_TEXT(line) = NULL;
 
 	if (!passfile)
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not read file %s: %m",
-					it->config->passfile);
+		return VOUCH_FAIL(it, IO, "could not read file %s: %m",
+				  it->config->passfile);
 	password = vouch__pg_passfile_password(it->config, passfile);
 	line = password ? vouch__pg_password_add("", it->config->repl_user,
 						 password)

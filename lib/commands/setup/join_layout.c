@@ -348,10 +348,10 @@ enum vouch_error_code join_wal_keep(struct setup_run *it)
 	VOUCH_TRY(wal_mark(it));
 	if (renameat2(AT_FDCWD, copy, AT_FDCWD, wal, RENAME_EXCHANGE) != 0 ||
 	    unlink(copy) != 0)
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not replace symbolic link %s: "
-					"%s",
-					wal, strerror(errno));
+		return VOUCH_FAIL(it, IO,
+				  "could not replace symbolic link %s: "
+				  "%s",
+				  wal, strerror(errno));
 	return VOUCH_OK;
 }
 

@@ -491,13 +491,11 @@ enum vouch_error_code join_token_end(struct setup_run *it)
 
 const struct vouch_step join_steps[] = {
 	JOIN_STEPS_BASE_BACKUP,
-	{ .name = "upstream",
-	  .is_due = upstream_is_due,
-	  .run = upstream_write },
-	{ .name = "start", .is_due = start_is_due, .run = start },
+	VOUCH_STEP("upstream", upstream_is_due, upstream_write),
+	VOUCH_STEP("start", start_is_due, start),
 	SETUP_STEP_ACCESS,
 	SETUP_STEP_SETTINGS,
-	{ .name = "restart", .is_due = restart_is_due, .run = restart },
+	VOUCH_STEP("restart", restart_is_due, restart),
 	{ .name = "catch-up",
 	  .is_due = catch_up_is_due,
 	  .run = catch_up,

@@ -217,8 +217,8 @@ enum vouch_error_code setup_addresses_add(struct setup_run *it)
 				      &address) &&
 		       knock(&address) != 0)
 			if (!vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS))
-				return vouch__error_set(
-					&it->error, VOUCH_E_TIMEOUT,
+				return VOUCH_FAIL(
+					it, TIMEOUT,
 					"the virtual IP %s was added, but "
 					"accepts no connections. To see why, "
 					"run: crm_mon -1r",

@@ -27,8 +27,7 @@ enum vouch_error_code setup_change(struct setup_run *it,
 
 	VOUCH_TRY(VOUCH_BUILD(path, &it->error,
 			      VOUCH_SYSCONFDIR "/%s.before.xml", it->name));
-	return it->context.cluster_ops->site_change(
-		it->context.cluster, setup_soon(), &change, &it->error);
+	return VOUCH_CLUSTER(it, site_change, setup_soon(), &change);
 }
 
 enum vouch_error_code setup_resource_make(struct setup_run *it)
@@ -38,8 +37,7 @@ enum vouch_error_code setup_resource_make(struct setup_run *it)
 
 static enum vouch_error_code resource_read(struct setup_run *it)
 {
-	return it->context.cluster_ops->resource_observe(
-		it->context.cluster, setup_soon(), &it->resource, &it->error);
+	return VOUCH_CLUSTER(it, resource_observe, setup_soon(), &it->resource);
 }
 
 /* --- all databases can fail over at once (P6-F3) --- */
@@ -297,7 +295,6 @@ enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 {
 	VOUCH_LOCAL(struct vouch_call, nested);
 	VOUCH_LOCAL(struct look, snapshot);
-	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
 	struct vouch_progress_wait wait = setup_wait(it, ELIGIBILITY_MINUTES);
 	struct vouch_deadline turn = vouch__deadline_in(OVERLOOKED_MS);
 	const char *doubt, *node = it->config->node;
@@ -313,21 +310,19 @@ enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 		if (!is_overlooked(snapshot))
 			turn = vouch__deadline_in(OVERLOOKED_MS);
 		else if (!is_restarted && vouch__deadline_left_ms(turn) == 0)
-			is_restarted =
-				ops->restart(it->context.cluster, setup_soon(),
-					     node, &it->error) == VOUCH_OK;
+			is_restarted = VOUCH_CLUSTER(it, restart, setup_soon(),
+						     node) == VOUCH_OK;
 		(void)vouch__progress_wait(&wait, VOUCH_SLOW_POLL_MS);
 	}
 	if (is_restarted)
-		(void)ops->restart_forget(it->context.cluster, setup_soon(),
-					  node, &it->error);
+		(void)VOUCH_CLUSTER(it, restart_forget, setup_soon(), node);
 	it->counts = !doubt;
 	if (it->counts)
 		setup_module_verify(it);
-	return doubt ? vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
-					"%s is not yet eligible for promotion: "
-					"%s. To see why, run: vouch status",
-					node, doubt)
+	return doubt ? VOUCH_FAIL(it, TIMEOUT,
+				  "%s is not yet eligible for promotion: "
+				  "%s. To see why, run: vouch status",
+				  node, doubt)
 		     : VOUCH_OK;
 }
 

@@ -177,8 +177,7 @@ enum vouch_error_code setup_connections_test(struct setup_run *it)
 	test->members = both->members;
 	test->count = both->member_count;
 	listener = listener_open(it);
-	code = it->context.cluster_ops->connections_test(
-		it->context.cluster, setup_soon(), test, &it->error);
+	code = VOUCH_CLUSTER(it, connections_test, setup_soon(), test);
 	if (listener >= 0)
 		(void)close(listener);
 	return code == VOUCH_OK ? results_report(it, test) : code;

@@ -63,9 +63,8 @@ enum vouch_error_code join_module_check(struct setup_run *it)
 	*config = *it->config;
 	/* An operator may have changed the resource since the setup. */
 	if (it->is_begun && !it->is_foreign) {
-		VOUCH_TRY(it->context.cluster_ops->resource_observe(
-			it->context.cluster, setup_soon(), &it->resource,
-			&it->error));
+		VOUCH_TRY(VOUCH_CLUSTER(it, resource_observe, setup_soon(),
+					&it->resource));
 		config->loads_module = it->resource.loads_module;
 	}
 	if (!config->loads_module)

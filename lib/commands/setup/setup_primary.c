@@ -316,8 +316,7 @@ static enum vouch_error_code passfile_write(struct setup_run *it)
 
 	if (it->password[0] == '\0' &&
 	    !secret_draw(it->password, PASSWORD_LETTERS))
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not generate a password: %m");
+		return VOUCH_FAIL(it, IO, "could not generate a password: %m");
 	before = vouch__whole_read(it->config->passfile);
 	text = vouch__pg_password_add(before ? before : SETUP_FIRST_LINE,
 				      it->config->repl_user, it->password);
@@ -452,38 +451,27 @@ static int resource_is_due(struct setup_run *it, char *text)
 
 static const struct vouch_step steps[] = {
 	SETUP_STEP_CONNECTIONS,
-	{ .name = "database", .is_due = create_is_due, .run = create },
-	{ .name = "start", .is_due = start_is_due, .run = first_start },
-	{ .name = "parameters",
-	  .is_due = parameters_are_due,
-	  .run = setup_parameters_write },
-	{ .name = "passfile",
-	  .is_due = passfile_is_due,
-	  .run = passfile_write },
+	VOUCH_STEP("database", create_is_due, create),
+	VOUCH_STEP("start", start_is_due, first_start),
+	VOUCH_STEP("parameters", parameters_are_due, setup_parameters_write),
+	VOUCH_STEP("passfile", passfile_is_due, passfile_write),
 	SETUP_STEP_ACCESS,
 	SETUP_STEP_SETTINGS,
-	{ .name = "restart", .is_due = restart_is_due, .run = restart },
-	{ .name = "records-database",
-	  .is_due = records_database_is_due,
-	  .run = records_database_make },
-	{ .name = "role", .is_due = role_is_due, .run = role_make },
-	{ .name = "rewind", .is_due = rewind_is_due, .run = rewind_allow },
-	{ .name = "adoption", .is_due = adopt_is_due, .run = adopt },
-	{ .name = "resource",
-	  .is_due = resource_is_due,
-	  .run = setup_resource_make },
-	{ .name = "action-limit",
-	  .is_due = setup_limit_is_due,
-	  .run = setup_limit_raise },
+	VOUCH_STEP("restart", restart_is_due, restart),
+	VOUCH_STEP("records-database", records_database_is_due,
+		   records_database_make),
+	VOUCH_STEP("role", role_is_due, role_make),
+	VOUCH_STEP("rewind", rewind_is_due, rewind_allow),
+	VOUCH_STEP("adoption", adopt_is_due, adopt),
+	VOUCH_STEP("resource", resource_is_due, setup_resource_make),
+	VOUCH_STEP("action-limit", setup_limit_is_due, setup_limit_raise),
 	SETUP_STEP_BOOT,
 	SETUP_STEP_ADMIT,
 	SETUP_STEP_INVITE,
 	SETUP_STEP_HAND_OVER,
 	SETUP_STEP_ELIGIBILITY,
 	SETUP_STEP_CLEAN_UP,
-	{ .name = "addresses",
-	  .is_due = setup_addresses_are_due,
-	  .run = setup_addresses_add },
+	VOUCH_STEP("addresses", setup_addresses_are_due, setup_addresses_add),
 	{ .name = NULL },
 };
 

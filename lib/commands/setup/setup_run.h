@@ -104,10 +104,8 @@ struct setup_run {
 	int has_begun_steps, has_started, has_handed_over, counts;
 };
 
-#define setup_refuse(it, ...)                                                  \
-	vouch__error_set(&(it)->error, VOUCH_E_STATE, __VA_ARGS__)
-#define setup_reject(it, ...)                                                  \
-	vouch__error_set(&(it)->error, VOUCH_E_ARGUMENT, __VA_ARGS__)
+#define setup_refuse(it, ...) VOUCH_FAIL(it, STATE, __VA_ARGS__)
+#define setup_reject(it, ...) VOUCH_FAIL(it, ARGUMENT, __VA_ARGS__)
 
 /* --- setup_survey.c --- */
 
@@ -307,23 +305,17 @@ setup_due site_add_is_due;
 #define SETUP_STEP_CONNECTIONS \
 	{ .name = "connections", .is_due = setup_connections_are_due, \
 	  .run = setup_connections_test, .only_waits = 1 }
-#define SETUP_STEP_ACCESS \
-	{ .name = "pg_hba.conf", .is_due = setup_access_is_due, .run = setup_access_write }
-#define SETUP_STEP_SETTINGS \
-	{ .name = "postgresql.conf", .is_due = setup_settings_are_due, .run = setup_settings_write }
-#define SETUP_STEP_BOOT \
-	{ .name = "boot", .is_due = setup_boot_is_due, .run = setup_boot_disable }
-#define SETUP_STEP_ADMIT \
-	{ .name = "ready", .is_due = setup_admit_is_due, .run = setup_admit }
+#define SETUP_STEP_ACCESS VOUCH_STEP("pg_hba.conf", setup_access_is_due, setup_access_write)
+#define SETUP_STEP_SETTINGS VOUCH_STEP("postgresql.conf", setup_settings_are_due, setup_settings_write)
+#define SETUP_STEP_BOOT VOUCH_STEP("boot", setup_boot_is_due, setup_boot_disable)
+#define SETUP_STEP_ADMIT VOUCH_STEP("ready", setup_admit_is_due, setup_admit)
 #define SETUP_STEP_INVITE \
 	{ .name = "word", .label = "join token", .is_due = setup_invite_is_due, .run = setup_invite }
-#define SETUP_STEP_HAND_OVER \
-	{ .name = "hand-over", .is_due = setup_hand_over_is_due, .run = setup_hand_over }
+#define SETUP_STEP_HAND_OVER VOUCH_STEP("hand-over", setup_hand_over_is_due, setup_hand_over)
 #define SETUP_STEP_ELIGIBILITY \
 	{ .name = "counts", .label = "eligibility", .is_due = setup_eligibility_is_due, \
 	  .run = setup_eligibility_await, .only_waits = 1 }
-#define SETUP_STEP_CLEAN_UP \
-	{ .name = "clean-up", .is_due = setup_clean_up_is_due, .run = setup_clean_up }
+#define SETUP_STEP_CLEAN_UP VOUCH_STEP("clean-up", setup_clean_up_is_due, setup_clean_up)
 #define JOIN_STEP_TOKEN \
 	{ .name = "token", .is_due = join_token_end_is_due, .run = join_token_end, .only_waits = 1 }
 
@@ -331,14 +323,14 @@ setup_due site_add_is_due;
 #define JOIN_STEPS_BASE_BACKUP \
 	SETUP_STEP_CONNECTIONS, \
 	{ .name = "record", .is_due = join_record_is_due, .run = join_record, .only_waits = 1 }, \
-	{ .name = "former-records", .is_due = join_former_is_due, .run = join_former_set_aside }, \
-	{ .name = "hold", .is_due = join_hold_is_due, .run = join_hold }, \
-	{ .name = "set-aside", .is_due = join_aside_is_due, .run = join_aside_move }, \
-	{ .name = "configuration", .is_due = join_files_are_due, .run = join_files_write }, \
-	{ .name = "passfile", .is_due = join_passfile_is_due, .run = join_passfile_write }, \
-	{ .name = "parameters", .is_due = join_parameters_are_due, .run = setup_parameters_write }, \
+	VOUCH_STEP("former-records", join_former_is_due, join_former_set_aside), \
+	VOUCH_STEP("hold", join_hold_is_due, join_hold), \
+	VOUCH_STEP("set-aside", join_aside_is_due, join_aside_move), \
+	VOUCH_STEP("configuration", join_files_are_due, join_files_write), \
+	VOUCH_STEP("passfile", join_passfile_is_due, join_passfile_write), \
+	VOUCH_STEP("parameters", join_parameters_are_due, setup_parameters_write), \
 	SETUP_STEP_BOOT, \
-	{ .name = "copy", .is_due = join_copy_is_due, .run = join_copy }
+	VOUCH_STEP("copy", join_copy_is_due, join_copy)
 /* clang-format on */
 
 /* --- setup_module.c --- */

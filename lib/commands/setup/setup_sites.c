@@ -234,8 +234,8 @@ static enum vouch_error_code nodes_await(struct setup_run *it)
 
 static const struct vouch_step add_steps[] = {
 	SETUP_STEP_CONNECTIONS,
-	{ .name = "forget", .is_due = forget_is_due, .run = add_record },
-	{ .name = "sites", .is_due = site_add_is_due, .run = add_record },
+	VOUCH_STEP("forget", forget_is_due, add_record),
+	VOUCH_STEP("sites", site_add_is_due, add_record),
 	{ .name = "nodes",
 	  .text = "wait until each node of this site has applied the change",
 	  .run = nodes_await,
@@ -331,8 +331,8 @@ static enum vouch_error_code review(struct setup_run *it)
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	uint32_t count = VOUCH_GRANTS_MAX;
 
-	VOUCH_TRY(it->context.cluster_ops->grants_observe(
-		it->context.cluster, setup_soon(), grants, &count, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, grants_observe, setup_soon(), grants,
+				&count));
 	if (it->is_foreign ||
 	    (count > 0 ? !vouch__grant_is_ceded(&grants[count - 1])
 		       : it->fencing.condition == VOUCH_PRESENT))
@@ -411,8 +411,8 @@ static enum vouch_error_code following_await(struct setup_run *it)
 		if (it->seen.receives)
 			return VOUCH_OK;
 		if (vouch__deadline_left_ms(wait.deadline) == 0)
-			return vouch__error_set(
-				&it->error, VOUCH_E_TIMEOUT,
+			return VOUCH_FAIL(
+				it, TIMEOUT,
 				"the standby on %s is not streaming yet. To "
 				"see why, run: vouch status",
 				it->config->node);
@@ -424,14 +424,10 @@ static enum vouch_error_code following_await(struct setup_run *it)
 
 static const struct vouch_step site_join_steps[] = {
 	JOIN_STEPS_BASE_BACKUP,
-	{ .name = "sites", .is_due = record_is_due, .run = record },
-	{ .name = "resource",
-	  .is_due = resource_is_due,
-	  .run = setup_resource_make },
-	{ .name = "action-limit",
-	  .is_due = setup_limit_is_due,
-	  .run = setup_limit_raise },
-	{ .name = "ready", .is_due = start_is_due, .run = start },
+	VOUCH_STEP("sites", record_is_due, record),
+	VOUCH_STEP("resource", resource_is_due, setup_resource_make),
+	VOUCH_STEP("action-limit", setup_limit_is_due, setup_limit_raise),
+	VOUCH_STEP("ready", start_is_due, start),
 	{ .name = "follows",
 	  .text = "wait until this standby is streaming",
 	  .run = following_await,

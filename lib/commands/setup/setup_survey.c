@@ -86,8 +86,8 @@ static enum vouch_error_code last_primary_query(struct setup_run *it)
 	const struct vouch_cluster_grant *last;
 	uint32_t count = VOUCH_GRANTS_MAX;
 
-	VOUCH_TRY(it->context.cluster_ops->grants_observe(
-		it->context.cluster, setup_soon(), grants, &count, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, grants_observe, setup_soon(), grants,
+				&count));
 	last = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
 	it->epoch = last ? last->epoch : 0;
 	return VOUCH_BUILD(it->holder, &it->error, "%s",
@@ -98,18 +98,13 @@ static enum vouch_error_code last_primary_query(struct setup_run *it)
 
 enum vouch_error_code setup_cluster_inspect(struct setup_run *it)
 {
-	const struct vouch_cluster_ops *ops = it->context.cluster_ops;
-
 	VOUCH_TRY(cluster_open(it));
 	/* The grant is read first. If it is later than the adoption, the
 	 * handover to Pacemaker is then visible too. */
 	VOUCH_TRY(last_primary_query(it));
-	VOUCH_TRY(ops->site_observe(it->context.cluster, setup_soon(),
-				    &it->site, &it->error));
-	VOUCH_TRY(ops->setup_observe(it->context.cluster, setup_soon(),
-				     &it->fencing, &it->error));
-	VOUCH_TRY(ops->view_observe(it->context.cluster, setup_soon(),
-				    &it->view, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, site_observe, setup_soon(), &it->site));
+	VOUCH_TRY(VOUCH_CLUSTER(it, setup_observe, setup_soon(), &it->fencing));
+	VOUCH_TRY(VOUCH_CLUSTER(it, view_observe, setup_soon(), &it->view));
 	it->database = NULL;
 	for (uint32_t i = 0; i < it->site.database_count; i++)
 		if (strcmp(it->site.databases[i].name, it->name) == 0)
@@ -164,8 +159,8 @@ enum vouch_error_code setup_parameters_load(struct setup_run *it)
 	code = vouch__parameters_parse(&it->parameters, text, &it->error);
 	name = vouch__parameter_get(&it->parameters, "name");
 	if (code == VOUCH_OK && name && strcmp(name, it->name) != 0)
-		code = vouch__error_set(
-			&it->error, VOUCH_E_CONFIG,
+		code = VOUCH_FAIL(
+			it, CONFIG,
 			"this file configures %s, not %s. Add --name=%s", name,
 			it->name, name);
 	return code == VOUCH_OK
@@ -192,8 +187,8 @@ enum vouch_error_code setup_configure(struct setup_run *it)
 					   it->config, &it->error));
 	if (strcmp(it->config->manager, "pacemaker") != 0 ||
 	    strcmp(it->config->engine, "postgresql") != 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_CONFIG,
+		return VOUCH_FAIL(
+			it, CONFIG,
 			"this command supports only PostgreSQL under "
 			"Pacemaker. Omit the parameters 'manager' and "
 			"'engine'");
@@ -211,17 +206,16 @@ static enum vouch_error_code lock_take(struct setup_run *it)
 	it->lock = open(LOCK_PATH, O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW,
 			0600);
 	if (it->lock < 0)
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not create lock file " LOCK_PATH
-					": %m");
+		return VOUCH_FAIL(
+			it, IO, "could not create lock file " LOCK_PATH ": %m");
 	for (int tries = 0; flock(it->lock, LOCK_EX | LOCK_NB) != 0; tries++) {
 		if (tries == 0)
 			vouch__call_progress(
 				it->call, "waiting for another 'vouch setup' "
 					  "or 'vouch join' on this node");
 		if (!vouch__wait(deadline, VOUCH_POLL_MS))
-			return vouch__error_set(
-				&it->error, VOUCH_E_BUSY,
+			return VOUCH_FAIL(
+				it, BUSY,
 				"another 'vouch setup' or 'vouch join' is "
 				"running on this node");
 	}
@@ -278,8 +272,8 @@ enum vouch_error_code setup_open(struct setup_run *it, struct vouch_call *call,
 	it->context.engine = vouch__engine_find("postgresql");
 	vouch__call_unchanged(call, "%s", "");
 	if (geteuid() != 0)
-		return vouch__error_set(&it->error, VOUCH_E_PERMISSION,
-					"this command must be run as root");
+		return VOUCH_FAIL(it, PERMISSION,
+				  "this command must be run as root");
 	it->context.cluster_ops = vouch__cluster_find("pacemaker", &it->error);
 	if (!it->context.cluster_ops)
 		return it->error.code;
@@ -287,8 +281,7 @@ enum vouch_error_code setup_open(struct setup_run *it, struct vouch_call *call,
 	strcpy(it->config->name, "unknown");
 	strcpy(it->config->node, "unknown");
 	VOUCH_TRY(cluster_open(it));
-	VOUCH_TRY(it->context.cluster_ops->site_observe(
-		it->context.cluster, setup_soon(), &it->site, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, site_observe, setup_soon(), &it->site));
 	VOUCH_TRY(name_choose(it));
 	VOUCH_TRY(lock_take(it));
 	return setup_cluster_inspect(it);
