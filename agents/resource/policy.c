@@ -5,15 +5,6 @@
 #include "resource/parameters.h"
 #include "resource/policy_start.h"
 
-/* The changes of the members exclude each other with a lock on that file. */
-static void primary_tend(struct vouch_call *call)
-{
-	vouch__contract_by_policy(call);
-	if (agent_config_path(call->config.name, call->config_used, NULL) ==
-	    VOUCH_OK)
-		vouch__additions_complete(call);
-}
-
 void agent_policy(struct agent *agent)
 {
 	VOUCH_LOCAL(struct vouch_call, call);
@@ -27,5 +18,11 @@ void agent_policy(struct agent *agent)
 	else if (agent_is_to_rejoin(agent))
 		vouch__rejoin_by_policy(call);
 	else if (agent_has_marker(agent))
-		primary_tend(call);
+		vouch__contract_by_policy(call);
+	/* The changes of the members exclude each other by locking that file.
+	 */
+	if (!agent_notify_is("pre", "stop") && agent_has_marker(agent) &&
+	    agent_config_path(call->config.name, call->config_used, NULL) ==
+		    VOUCH_OK)
+		vouch__additions_complete(call);
 }

@@ -10,8 +10,10 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fresh import ETC, JOIN, MAJOR, PGDATA, fed, fresh_lab, inside, join, kill, refused, scripted, written  # noqa: E402
-from labtest import Lab, Report, main  # noqa: E402
-from standbys import listed, started  # noqa: E402
+from labtest import STAGE, Lab, Report, main  # noqa: E402
+import releases  # noqa: E402
+from rolling import standby  # noqa: E402
+from standbys import listed, started, stopped  # noqa: E402
 import vouchlab.lab  # noqa: E402
 from vouchlab import background, database  # noqa: E402
 from vouchlab.system import CLEAN_ENV  # noqa: E402
@@ -81,10 +83,10 @@ def killed_at(it: Lab, node: str, step: str, *words: str, secret: str = "") -> b
 
 
 def bad_input(report: Report, it: Lab) -> None:
-    for node, words, wanted in (("n1", "member add n9", "Corosync has no address for n9"),
+    for node, words, wanted in (("n1", "member add n9", "is not online in the Pacemaker cluster"),
                                 ("n1", "member add n9=10.86.0.19 --invite", "is not online in the Pacemaker cluster"),
                                 ("n1", "member add n4=10.86.0.12 --invite", "listed twice"),
-                                ("n1", "member add n1", "is already a member"),
+                                ("n1", "member add n2", "is already a member"),
                                 ("n1", "member add n4 --k=4", "more than the number of standbys"),
                                 ("n2", "member add n4", "run this command on the primary"),
                                 ("n4", "join n1", "vouch member add n4")):
@@ -176,5 +178,37 @@ def two_to_three(report: Report) -> None:
         report.check("two: a standby that the operator has left out stays out", contract(it, "n1") == "ANY 1 of n2", contract(it, "n1"))
 
 
+def n3_stop(it: Lab, stage: str) -> None:
+    standby(it, "n3", True)
+    it.wait_for("the server on n3 is stopped", lambda: stopped(it, "n3"))
+    it.run("stage", "n3", stage)
+
+
+def obstacles(report: Report) -> None:
+    earlier = releases.stage(releases.WITHOUT_MAJORITY)
+    with fresh_lab("ao", "--nodes", "4", "--frugal") as it:
+        set_up(it, 3)
+        device = it.on("n1", "cibadmin", "--query", "--xpath", "//primitive[@id='fence-n4']").stdout
+        it.on("n1", "cibadmin", "--modify", "--xml-text", device.replace('value="n4"', 'value="n9"'))
+        refused(it, report, "n1", ["member", "add", "n4"], "no fence device for n4")
+        it.on("n1", "cibadmin", "--modify", "--xml-text", device)
+        n3_stop(it, earlier)
+        standby(it, "n3", False)
+        it.wait_for("n3 has published its state", lambda: fed(it, "n1", "member", "add", "n4", "--dry-run").returncode != 0)
+        refused(it, report, "n1", ["member", "add", "n4"], "n3 has an earlier release")
+        n3_stop(it, STAGE)
+        standby(it, "n3", False)
+        it.wait_for("n3 has published its state", lambda: fed(it, "n1", "member", "add", "n4", "--dry-run").returncode == 0)
+        it.run("power", "off", "n3")
+        it.wait_for("n3 is fenced", lambda: "OFFLINE: [ n3 ]" in it.on("n1", "crm_mon", "-1").stdout)
+        token = scripted(it, "n1", "member", "add", "n4=10.86.0.14", "--invite")["word"]
+        done = fed(it, "n1", "member", "add", "n5", "--yes")
+        report.check("obstacles: a second addition must wait", done.returncode == 1 and "n4 must join first" in done.stderr, done.stderr)
+        join(it, "n4", token)
+        report.check("obstacles: n4 joins while n3 is off", contract(it, "n1") == "ANY 2 of n2, n3, n4", contract(it, "n1"))
+        it.run("power", "on", "n3")
+        report.check("obstacles: n3 lets n4 connect after its return", it.becomes(lambda: admits(it, "n3", "10.86.0.14")))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"three_to_four": three_to_four, "two_to_three": two_to_three}))
+    sys.exit(main({"three_to_four": three_to_four, "two_to_three": two_to_three, "obstacles": obstacles}))

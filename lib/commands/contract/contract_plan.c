@@ -12,13 +12,9 @@ enum { CONNECTS_MS = 30000 };
 enum vouch_error_code contract_k_parse(const char *text, int *k,
 				       struct vouch_error *error)
 {
-	char *end;
-	long value;
+	uint64_t value;
 
-	errno = 0;
-	value = strtol(text, &end, 10);
-	if (text[0] < '0' || text[0] > '9' || errno != 0 || *end != '\0' ||
-	    value > VOUCH_NODES_MAX)
+	if (!vouch__text_number(text, VOUCH_NODES_MAX, &value))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"--k takes a small number, not '%.40s'",
 					text);
@@ -171,29 +167,27 @@ static int hears_of_it(const struct vouch_cluster_node *node)
 static enum vouch_error_code unaware_find(struct contract_setting *it)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
-	const struct vouch_config *config = it->config;
 	uint32_t count = VOUCH_NODES_MAX, j;
-	enum vouch_error_code code =
-		VOUCH_CLUSTER(it, nodes_observe, it->deadline, nodes, &count);
 
-	for (uint32_t i = 0; code == VOUCH_OK && i < config->member_count;
-	     i++) {
-		const char *name = config->members[i].name;
+	VOUCH_TRY(
+		VOUCH_CLUSTER(it, nodes_observe, it->deadline, nodes, &count));
+	VOUCH_EACH (member, it->config->members, it->config->member_count) {
+		const char *name = member->name;
 
 		for (j = 0; j < count && strcmp(nodes[j].name, name) != 0; j++)
 			;
-		if (strcmp(name, config->node) == 0 ||
+		if (strcmp(name, it->config->node) == 0 ||
 		    (j < count && hears_of_it(&nodes[j])))
 			continue;
 		it->facts.unaware = name;
-		code = VOUCH_BUILD(it->aware_by, &it->error, "%s%s",
-				   j < count && nodes[j].unclean == VOUCH_NO
-					   ? "systemctl stop corosync # on "
-					   : "stonith_admin --fence ",
-				   name);
 		it->facts.aware_by = it->aware_by;
+		VOUCH_TRY(VOUCH_BUILD(it->aware_by, &it->error, "%s%s",
+				      j < count && nodes[j].unclean == VOUCH_NO
+					      ? "systemctl stop corosync # on "
+					      : "stonith_admin --fence ",
+				      name));
 	}
-	return code;
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code cluster_observe(struct contract_setting *it)

@@ -68,19 +68,10 @@ static enum vouch_error_code record_await(struct contract_setting *it)
 
 static const char *state_text(enum vouch_run_state state)
 {
-	switch (state) {
-	case VOUCH_RUN_STOPPED:
-		return "PostgreSQL is stopped";
-	case VOUCH_RUN_STANDBY:
+	if (state == VOUCH_RUN_STANDBY)
 		return "PostgreSQL is running with the new setting; waiting "
 		       "for its promotion";
-	case VOUCH_RUN_WRITABLE:
-	case VOUCH_RUN_STARTING:
-	case VOUCH_RUN_CRASHED:
-	case VOUCH_RUN_UNKNOWN:
-	default:
-		return NULL;
-	}
+	return state == VOUCH_RUN_STOPPED ? "PostgreSQL is stopped" : NULL;
 }
 
 /* Pacemaker would one day recover again from a reported failure that stays.

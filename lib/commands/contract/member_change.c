@@ -382,7 +382,8 @@ static enum vouch_error_code newcomer_check(struct change *it)
 				  "address, run: vouch member move %s",
 				  it->member.name, it->list);
 	}
-	VOUCH_TRY(list_check(it));
+	if (it->member.host[0] != '\0')
+		VOUCH_TRY(list_check(it));
 	VOUCH_TRY(member_node(&it->context, it->deadline, it->member.name,
 			      &node, &it->error));
 	if (node.online == VOUCH_YES)
@@ -484,10 +485,10 @@ static enum vouch_error_code token_issue(struct change *it, int is_trial)
 	VOUCH_TRY(vouch__setup(nested, &options, &it->error));
 	if (is_trial) {
 		json_object_put(nested->result);
-		return VOUCH_OK;
+	} else {
+		it->call->summary = nested->summary;
+		it->call->result = nested->result;
 	}
-	it->call->summary = nested->summary;
-	it->call->result = nested->result;
 	return VOUCH_OK;
 }
 
@@ -509,13 +510,7 @@ static enum vouch_error_code address_choose(struct change *it)
 	VOUCH_PRINT(it->member.host, "%.*s", (int)strcspn(list, ","), list);
 	it->member.port =
 		vouch__config_member(it->config, it->config->node)->port;
-	return list[0] ? VOUCH_OK
-		       : VOUCH_FAIL(
-				 it, STATE,
-				 "Corosync has no address for %s. If it is a "
-				 "new node, run: pcs cluster node add %s "
-				 "--start",
-				 it->member.name, it->member.name);
+	return VOUCH_OK;
 }
 
 /* An offline member renews its pg_hba.conf when it returns. */
@@ -557,7 +552,9 @@ static enum vouch_error_code cluster_check(struct change *it)
 static enum vouch_error_code invitation_check(struct change *it)
 {
 	VOUCH_TRY(token_issue(it, 1));
+	it->deadline = vouch__deadline_in(QUERY_MS);
 	VOUCH_TRY(newcomer_check(it));
+	VOUCH_TRY(list_check(it));
 	if (it->is_listed && !vouch__policy_omits(it->config, it->member.name))
 		return VOUCH_FAIL(
 			it, STATE,
@@ -606,12 +603,13 @@ static const struct vouch_procedure invitation = {
 	.confirm = confirm,
 };
 
-/* During vouch join, the standby runs without an incarnation. */
+/* Returns true if the node lacks only the contract. During vouch join, its
+ * standby runs without an incarnation. */
 static int has_joined(struct change *it)
 {
 	struct vouch_probe probe = { 0 };
 
-	return it->is_listed &&
+	return vouch__policy_omits(it->config, it->member.name) &&
 	       it->context.engine->probe(it->config, &it->present, it->deadline,
 					 &probe, VOUCH_IGNORED) == VOUCH_OK &&
 	       vouch__probe_is_standby(&probe) && probe.incarnation[0] != '\0';
@@ -841,7 +839,8 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 	else if (it->member.host[0] == '\0' && it->stays)
 		VOUCH_TRY(address_choose(it));
 	it->is_live = can_be_live(it);
-	if (verb == VOUCH_MEMBER_INVITE && !has_joined(it)) {
+	if (verb == VOUCH_MEMBER_INVITE &&
+	    (terms_choose(it) != VOUCH_OK || !has_joined(it))) {
 		it->is_live |= it->is_listed && it->config->loads_module;
 		return vouch__steps_run(&it->steps, &invitation, it);
 	}

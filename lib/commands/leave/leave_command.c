@@ -96,12 +96,6 @@ static enum vouch_error_code observe(struct leave *it)
 				  &it->error);
 }
 
-static enum vouch_error_code prepare(struct leave *it)
-{
-	leave_impact_name(it);
-	return VOUCH_OK;
-}
-
 static void introduce(struct leave *it, FILE *out)
 {
 	if (it->restarts)
@@ -152,7 +146,7 @@ static enum vouch_error_code verify(struct leave *it)
 static const struct vouch_procedure procedure = {
 	.command = "vouch leave",
 	.steps = leave_steps,
-	.prepare = prepare,
+	.prepare = leave_impact_name,
 	.introduce = introduce,
 	.recheck = observe,
 	.begin = begin,

@@ -170,7 +170,7 @@ static void gap_name(struct leave *it)
 			     "new base backup.");
 }
 
-void leave_impact_name(struct leave *it)
+enum vouch_error_code leave_impact_name(struct leave *it)
 {
 	struct vouch_inventory *found = &it->cleaning.confirmed;
 	struct vouch_error error = { 0 };
@@ -179,7 +179,7 @@ void leave_impact_name(struct leave *it)
 	rules_expect(it);
 	gap_name(it);
 	if (!it->is_primary)
-		return;
+		return VOUCH_OK;
 	if (it->local.state == VOUCH_RUN_WRITABLE &&
 	    vouch__pg_leave_find(it->config, vouch__deadline_in(FIND_MS), found,
 				 &error) != VOUCH_OK)
@@ -198,4 +198,5 @@ void leave_impact_name(struct leave *it)
 	if (it->restarts || leave_has_stopped_standbys(it))
 		standby_names_name(it, found);
 	database_name(it, found);
+	return VOUCH_OK;
 }

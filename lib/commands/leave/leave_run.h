@@ -54,7 +54,7 @@ int leave_has_stopped_standbys(const struct leave *it);
 /* --- leave_impact.c --- */
 
 /* Takes the inventory, and fills in `impact` and `cleaning`. */
-void leave_impact_name(struct leave *it);
+enum vouch_error_code leave_impact_name(struct leave *it);
 
 /* --- leave_steps.c --- */
 

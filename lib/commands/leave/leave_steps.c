@@ -206,10 +206,7 @@ static enum vouch_error_code run(struct leave *it, const char *const *argv)
 static enum vouch_error_code systemctl(struct leave *it, const char *verb,
 				       const char *unit)
 {
-	const char *const argv[] = { SYSTEMCTL, "--quiet", verb,
-				     "--",	unit,	   NULL };
-
-	return run(it, argv);
+	return run(it, VOUCH_LIST(SYSTEMCTL, "--quiet", verb, "--", unit));
 }
 
 /* --- vouch's own units --- */
@@ -343,12 +340,11 @@ static enum vouch_error_code server_release(struct leave *it)
 static enum vouch_error_code start(struct leave *it)
 {
 	char cluster[VOUCH_NAME_SIZE], service[VOUCH_NAME_SIZE];
-	const char *const argv[] = { PG_CTLCLUSTER, cluster, "start", NULL };
 	enum vouch_error_code code = VOUCH_E_NOT_FOUND;
 
 	vouch__pg_boot_service("", it->config->pgdata, service);
 	if (debian_cluster(it, cluster))
-		code = run(it, argv);
+		code = run(it, VOUCH_LIST(PG_CTLCLUSTER, cluster, "start"));
 	else if (service[0] != '\0' && vouch__has_systemd())
 		code = systemctl(it, "start", service);
 	if (code == VOUCH_OK ||

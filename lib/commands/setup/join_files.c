@@ -121,7 +121,8 @@ void join_machine_review(struct setup_run *it)
 	}
 }
 
-enum action { IN_BACKUP, KEEP, MAKE, REPLACE, LACKS, CANNOT_USE };
+enum action { MAKE, REPLACE, IN_BACKUP, KEEP, LACKS, CANNOT_USE };
+#define is_brought(action) ((action) <= REPLACE)
 
 static const char *text_of(const struct setup_run *it,
 			   const struct vouch_item *file)
@@ -235,8 +236,7 @@ static void file_name(struct setup_run *it, const struct vouch_item *file,
 	if (action == MAKE)
 		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
 			       "%s is created to match %s.", path, it->holder);
-	if ((action == MAKE || action == REPLACE) && !is_known &&
-	    file->value[0])
+	if (is_brought(action) && !is_known && file->value[0])
 		impact_warns(
 			&it->impact,
 			"%s will be owned by %s. On %s it has %s, but vouch "
@@ -247,8 +247,7 @@ static void file_name(struct setup_run *it, const struct vouch_item *file,
 	if (join_class_of(file) == JOIN_SOFTWARE ||
 	    (!strncmp(file->detail, "ssl", 3) && file->detail[3] != '_'))
 		return;
-	if (action == KEEP ||
-	    ((action == MAKE || action == REPLACE) && is_known))
+	if (action == KEEP || (is_brought(action) && is_known))
 		vouch__inventory_add(promised, VOUCH_ITEM_FILE, file->name,
 				     action == KEEP ? own : file->value, NULL);
 }
@@ -288,15 +287,12 @@ int join_files_are_due(struct setup_run *it, char *text)
 
 	if (!join_needs_copy(it))
 		return 0;
-	VOUCH_EACH_ITEM (file, &it->join.primary, VOUCH_ITEM_FILE) {
-		const enum action action = action_of(it, file, path);
-
-		if (action == MAKE || action == REPLACE)
+	VOUCH_EACH_ITEM (file, &it->join.primary, VOUCH_ITEM_FILE)
+		if (is_brought(action_of(it, file, path)))
 			return vouch__step_due(
 				text,
 				"copy PostgreSQL's configuration files from %s",
 				it->holder);
-	}
 	return 0;
 }
 
@@ -321,14 +317,11 @@ enum vouch_error_code join_files_write(struct setup_run *it)
 	VOUCH_INVENTORY(brought);
 	char path[PATH_MAX];
 
-	VOUCH_EACH_ITEM (file, &it->join.primary, VOUCH_ITEM_FILE) {
-		const enum action action = action_of(it, file, path);
-
-		if (action == MAKE || action == REPLACE)
+	VOUCH_EACH_ITEM (file, &it->join.primary, VOUCH_ITEM_FILE)
+		if (is_brought(action_of(it, file, path)))
 			vouch__inventory_add(&brought, VOUCH_ITEM_FILE,
 					     file->name, file->value,
 					     file->detail);
-	}
 	VOUCH_EACH_ITEM (file, &brought, VOUCH_ITEM_FILE)
 		if (join_place_of(it, file->name, path))
 			VOUCH_TRY(file_bring(it, file, path));

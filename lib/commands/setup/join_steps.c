@@ -197,9 +197,8 @@ static char *passfile_merge(const struct setup_run *it)
 int join_passfile_is_due(struct setup_run *it, char *text)
 {
 	VOUCH_OWNED_TEXT(merged) = passfile_merge(it);
-	const int is_due = merged != NULL;
 
-	return is_due &&
+	return merged &&
 	       vouch__step_due(text, "write the password of role %s into %s",
 			       it->config->repl_user, it->config->passfile);
 }
@@ -347,8 +346,7 @@ static enum vouch_error_code start_once(struct setup_run *it)
 {
 	if (it->seen.runs)
 		VOUCH_TRY(setup_server_stop(it));
-	return setup_server_start(it, &it->config->members[it->primary],
-				  setup_patience(it, COPY_MINUTES));
+	return setup_server_start(it, &it->config->members[it->primary]);
 }
 
 static enum vouch_error_code start(struct setup_run *it)
@@ -374,7 +372,7 @@ static enum vouch_error_code restart(struct setup_run *it)
 	if (it->has_started || !it->seen.starts_in_recovery)
 		return start(it);
 	VOUCH_TRY(setup_server_stop(it));
-	return setup_server_start(it, NULL, setup_patience(it, COPY_MINUTES));
+	return setup_server_start(it, NULL);
 }
 
 static int catch_up_is_due(struct setup_run *it, char *text)

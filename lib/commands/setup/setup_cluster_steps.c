@@ -96,12 +96,10 @@ uint32_t setup_joins_lacking(const struct setup_run *it)
 {
 	uint32_t lacking = standbys_needed(it);
 
-	for (uint32_t i = 0; i < it->config->member_count && lacking > 0; i++) {
-		const char *name = it->config->members[i].name;
-
-		lacking -= strcmp(name, it->holder) != 0 &&
-			   setup_has_joined(it, name);
-	}
+	VOUCH_EACH (member, it->config->members, it->config->member_count)
+		lacking -= lacking > 0 &&
+			   strcmp(member->name, it->holder) != 0 &&
+			   setup_has_joined(it, member->name);
 	return lacking;
 }
 

@@ -17,7 +17,7 @@
 #include "engines/postgresql/service/service.h"
 #include "engines/postgresql/service/systemd.h"
 
-enum { RELOAD_MS = 15000, STOP_MS = 30 * 60000 };
+enum { RELOAD_MS = 15000, STOP_MS = 30 * 60000, START_MINUTES = 7 * 24 * 60 };
 
 /* --- vouch's files --- */
 
@@ -75,9 +75,8 @@ int setup_parameters_are_due(struct setup_run *it, char *text)
 {
 	VOUCH_OWNED_TEXT(content) =
 		vouch__parameters_text(&it->parameters, SETUP_FIRST_LINE);
-	const int is_there = vouch__whole_is(it->path, content);
 
-	return !is_there &&
+	return !vouch__whole_is(it->path, content) &&
 	       vouch__step_due(
 		       text, "write %s%s", it->path,
 		       access(it->path, F_OK) == 0
@@ -196,13 +195,11 @@ static int has_own_files(const struct setup_run *it)
 int setup_access_is_due(struct setup_run *it, char *text)
 {
 	VOUCH_OWNED_TEXT(lines) = NULL;
-	int is_there;
 
 	if (!has_own_files(it) && !it->options.invite)
 		return 0;
 	lines = site_access_lines(it->config, VOUCH_IGNORED);
-	is_there = lines && vouch__block_is_there(it->seen.hba_file, lines);
-	return !is_there &&
+	return !(lines && vouch__block_is_there(it->seen.hba_file, lines)) &&
 	       vouch__step_due(
 		       text,
 		       "allow password connections from the members, at "
@@ -349,9 +346,10 @@ static int service_start(struct setup_run *it, const char *service,
 /* Without fencing, Pacemaker does not take the server over, so it stays with
  * the system's service. Only vouch's own start prepares a new standby. */
 enum vouch_error_code setup_server_start(struct setup_run *it,
-					 const struct vouch_member *primary,
-					 struct vouch_deadline deadline)
+					 const struct vouch_member *primary)
 {
+	const struct vouch_deadline deadline =
+		setup_patience(it, START_MINUTES);
 	char at_boot[VOUCH_NAME_SIZE], service[VOUCH_NAME_SIZE];
 	enum vouch_error_code code;
 
@@ -359,15 +357,14 @@ enum vouch_error_code setup_server_start(struct setup_run *it,
 	if (at_boot[0] != '\0' && !setup_can_fence(it) &&
 	    vouch__has_systemd() &&
 	    vouch__pg_service_find("", it->config, service)) {
-		if (primary &&
-		    (vouch__pg_plain_start(it->config, primary, deadline,
-					   &it->error) != VOUCH_OK ||
-		     setup_server_stop(it) != VOUCH_OK))
-			return it->error.code;
+		if (primary) {
+			VOUCH_TRY(vouch__pg_plain_start(it->config, primary,
+							deadline, &it->error));
+			VOUCH_TRY(setup_server_stop(it));
+		}
 		if (service_start(it, service, deadline))
 			return VOUCH_OK;
-		if (setup_server_stop(it) != VOUCH_OK)
-			return it->error.code;
+		VOUCH_TRY(setup_server_stop(it));
 	}
 	code = vouch__pg_plain_start(it->config, primary, deadline, &it->error);
 	if (at_boot[0] == '\0' && setup_can_fence(it))

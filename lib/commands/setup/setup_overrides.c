@@ -307,11 +307,10 @@ void leftovers_name(struct impact *impact, const struct vouch_config *config)
 {
 	char path[PATH_MAX];
 
-	for (size_t i = 0; i < VOUCH_COUNT(marks); i++) {
-		if (VOUCH_FITS(path, "%s/%s", config->pgdata, marks[i].file) &&
+	VOUCH_EACH (mark, marks, VOUCH_COUNT(marks))
+		if (VOUCH_FITS(path, "%s/%s", config->pgdata, mark->file) &&
 		    access(path, F_OK) == 0)
-			impact_warns(impact, "%s", marks[i].advice);
-	}
+			impact_warns(impact, "%s", mark->advice);
 	libraries_name(impact);
 	recovery_name(impact);
 	backup_tools_name(impact, config);

@@ -6,6 +6,7 @@
 #include <netdb.h>
 #include <pwd.h>
 
+#include "authority/members.h"
 #include "common/os/ping.h"
 #include "common/privilege.h"
 #include "engines/postgresql/health/health.h"
@@ -210,14 +211,10 @@ enum vouch_error_code setup_hosts_check(struct setup_run *it)
 static enum vouch_error_code members_find(struct setup_run *it, uint16_t port)
 {
 	char list[VOUCH_NODES_MAX * (sizeof(struct vouch_site_node) + 16)] = "";
-	char address[VOUCH_IPS_SIZE], suffix[8] = "";
+	char address[VOUCH_IPS_SIZE], text[VOUCH_MEMBER_TEXT_SIZE];
+	struct vouch_member member = { .port = port };
 
-	if (port != 5432)
-		VOUCH_PRINT(suffix, ":%u", port);
-	for (uint32_t i = 0; i < it->site.node_count; i++) {
-		const struct vouch_site_node *node = &it->site.nodes[i];
-		const size_t used = strlen(list);
-
+	VOUCH_EACH (node, it->site.nodes, it->site.node_count) {
 		if (!address_find(node->host, address))
 			return setup_reject(
 				it,
@@ -226,10 +223,10 @@ static enum vouch_error_code members_find(struct setup_run *it, uint16_t port)
 				"nodes can reach. Add "
 				"--members=\"%s=ADDRESS ...\"",
 				node->name, node->host, node->name);
-		VOUCH_TRY(vouch__build(
-			list + used, sizeof(list) - used, &it->error,
-			strchr(address, ':') ? "%s%s=[%s]%s" : "%s%s=%s%s",
-			i > 0 ? " " : "", node->name, address, suffix));
+		VOUCH_COPY(member.name, node->name);
+		VOUCH_TRY(VOUCH_BUILD(member.host, &it->error, "%s", address));
+		vouch__member_text(&member, text);
+		vouch__append(list, sizeof(list), " ", "%s", text);
 	}
 	return found_put(it, "members", list);
 }

@@ -5,6 +5,7 @@
 
 #include <time.h>
 
+#include "authority/members.h"
 #include "commands/connecting.h"
 #include "common/privilege.h"
 #include "engines/postgresql/checks/known_bugs.h"
@@ -280,8 +281,7 @@ static void site_say(const struct setup_run *it, int changed,
 {
 	const struct vouch_member *self = &it->config->members[it->here];
 	const char *first = changed ? "" : "Nothing was changed: ";
-	const int is_v6 = strchr(self->host, ':') != NULL;
-	char port[8] = "";
+	char member[VOUCH_MEMBER_TEXT_SIZE];
 
 	if (it->source.port) {
 		vouch__summary_say(
@@ -295,8 +295,7 @@ static void site_say(const struct setup_run *it, int changed,
 		vouch__summary_type(summary, "", "vouch status");
 		return;
 	}
-	if (self->port != 5432)
-		VOUCH_PRINT(port, ":%u", self->port);
+	vouch__member_text(self, member);
 	vouch__summary_say(summary, "",
 			   "%s%s runs at site %s, and site %s can now join as "
 			   "the standby site.",
@@ -307,9 +306,7 @@ static void site_say(const struct setup_run *it, int changed,
 		it->token.text);
 	vouch__summary_say(summary, "",
 			   "On each node of site %s, run:", it->sites.other);
-	vouch__summary_type(summary, "", "vouch join %s=%s%s%s%s%s%s",
-			    self->name, is_v6 ? "[" : "", self->host,
-			    is_v6 ? "]" : "", port,
+	vouch__summary_type(summary, "", "vouch join %s%s%s", member,
 			    strcmp(it->name, "pgsql") != 0 ? " --name=" : "",
 			    strcmp(it->name, "pgsql") != 0 ? it->name : "");
 }

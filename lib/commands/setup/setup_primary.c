@@ -241,7 +241,7 @@ static enum vouch_error_code password_take(struct setup_run *it)
 	return VOUCH_OK;
 }
 
-enum { PASSWORD_LETTERS = 40, START_MINUTES = 24 * 60 };
+enum { PASSWORD_LETTERS = 40 };
 
 static int create_is_due(struct setup_run *it, char *text)
 {
@@ -263,14 +263,9 @@ static int start_is_due(struct setup_run *it, char *text)
 			       "start PostgreSQL, which then accepts writes");
 }
 
-static enum vouch_error_code start(struct setup_run *it)
-{
-	return setup_server_start(it, NULL, setup_patience(it, START_MINUTES));
-}
-
 static enum vouch_error_code first_start(struct setup_run *it)
 {
-	VOUCH_TRY(start(it));
+	VOUCH_TRY(setup_server_start(it, NULL));
 	return setup_plan_complete(it);
 }
 
@@ -344,7 +339,7 @@ static enum vouch_error_code restart(struct setup_run *it)
 	enum vouch_error_code code = setup_server_stop(it);
 
 	if (code == VOUCH_OK)
-		code = start(it);
+		code = setup_server_start(it, NULL);
 	if (code != VOUCH_OK)
 		vouch__call_changed(
 			it->call,

@@ -112,8 +112,7 @@ struct setup_run {
 enum vouch_error_code setup_open(struct setup_run *it, struct vouch_call *call,
 				 const struct vouch_setup_options *options);
 void setup_close(struct setup_run *it);
-enum vouch_error_code setup_cluster_inspect(struct setup_run *it);
-enum vouch_error_code setup_inspect(struct setup_run *it);
+setup_work setup_cluster_inspect, setup_inspect;
 /* An interrupted command may have left a server that is starting or stopping.
  */
 void setup_start_await(struct setup_run *it);
@@ -143,9 +142,7 @@ enum vouch_error_code setup_fencing_check(struct setup_run *it);
 
 /* --- setup_parameters.c --- */
 
-enum vouch_error_code setup_choose(struct setup_run *it);
-enum vouch_error_code setup_choice_complete(struct setup_run *it);
-enum vouch_error_code setup_hosts_check(struct setup_run *it);
+setup_work setup_choose, setup_choice_complete, setup_hosts_check;
 /* Returns false if the passfile has no password for the members' role. */
 int setup_password_read(const struct setup_run *it,
 			char password[VOUCH_PG_PASSWORD_SIZE]);
@@ -174,12 +171,11 @@ setup_work setup_connections_test;
 
 /* --- setup_addresses.c --- */
 
-enum vouch_error_code setup_addresses_check(struct setup_run *it);
 /* Returns the requested virtual IP if the cluster lacks it, or else NULL. */
 const char *setup_new_address(const struct setup_run *it, int kind);
 
 setup_due setup_addresses_are_due;
-setup_work setup_addresses_add;
+setup_work setup_addresses_check, setup_addresses_add;
 
 /* --- setup_impact.c --- */
 
@@ -195,12 +191,10 @@ enum vouch_error_code setup_root_write(struct setup_run *it,
 enum vouch_error_code setup_passfile_write(struct setup_run *it,
 					   const char *text, int keeps);
 int setup_can_replace(const char *path);
-enum vouch_error_code setup_server_review(struct setup_run *it);
-enum vouch_error_code setup_server_stop(struct setup_run *it);
+setup_work setup_server_review, setup_server_stop;
 /* `primary` is NULL, or the member that the server is to stream from. */
 enum vouch_error_code setup_server_start(struct setup_run *it,
-					 const struct vouch_member *primary,
-					 struct vouch_deadline deadline);
+					 const struct vouch_member *primary);
 /* Waits until the members' role can log in to this node's server. */
 enum vouch_error_code setup_access_await(struct setup_run *it);
 

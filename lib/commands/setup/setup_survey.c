@@ -106,9 +106,9 @@ enum vouch_error_code setup_cluster_inspect(struct setup_run *it)
 	VOUCH_TRY(VOUCH_CLUSTER(it, setup_observe, setup_soon(), &it->fencing));
 	VOUCH_TRY(VOUCH_CLUSTER(it, view_observe, setup_soon(), &it->view));
 	it->database = NULL;
-	for (uint32_t i = 0; i < it->site.database_count; i++)
-		if (strcmp(it->site.databases[i].name, it->name) == 0)
-			it->database = &it->site.databases[i];
+	VOUCH_EACH (one, it->site.databases, it->site.database_count)
+		if (strcmp(one->name, it->name) == 0)
+			it->database = one;
 	it->is_foreign = it->database && it->database->is_foreign;
 	it->is_begun =
 		it->database && (!it->is_foreign || it->database->is_waiting);
@@ -228,11 +228,8 @@ static enum vouch_error_code name_choose(struct setup_run *it)
 {
 	const char *name = it->options.name, *pgdata = it->options.pgdata;
 
-	for (uint32_t i = 0; !it->options.name && i < it->site.database_count;
-	     i++) {
-		const struct vouch_site_database *database =
-			&it->site.databases[i];
-
+	VOUCH_EACH (database, it->site.databases,
+		    it->options.name ? 0 : it->site.database_count) {
 		if (pgdata && !vouch__path_is_same(pgdata, database->pgdata))
 			continue;
 		if (name)

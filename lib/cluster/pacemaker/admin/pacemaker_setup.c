@@ -89,13 +89,10 @@ static enum vouch_error_code cib_change(const char *how, const char *scope,
 					const xmlNode *xml,
 					struct vouch_error *error)
 {
-	const char *const argv[] = {
-		VOUCH_CIBADMIN, how,	      "--scope", scope,
-		"--xml-text",	text_of(xml), NULL
-	};
-
 	return vouch__cluster_tool_run(
-		argv, "Pacemaker did not accept the change", error);
+		VOUCH_LIST(VOUCH_CIBADMIN, how, "--scope", scope, "--xml-text",
+			   text_of(xml)),
+		"Pacemaker did not accept the change", error);
 }
 
 static xmlNode *primitive_add(const struct edit *it, xmlNode *parent)
@@ -372,8 +369,6 @@ static enum vouch_error_code addresses_add(const struct edit *it,
 static enum vouch_error_code hold(const struct edit *it,
 				  struct vouch_error *error)
 {
-	const char *const settle[] = { VOUCH_CRM_RESOURCE, "--wait",
-				       "--timeout=45s", NULL };
 	xmlNode *constraints = section(NULL, "constraints");
 
 	keep_away(it, unjoined(it, constraints, it->change->node),
@@ -383,7 +378,8 @@ static enum vouch_error_code hold(const struct edit *it,
 	/* A pending stop would terminate the server that the join starts. A
 	 * cluster that is busy for other reasons is no error. */
 	(void)!vouch__cluster_tool_run(
-		settle, "Pacemaker has not finished its transition", error);
+		VOUCH_LIST(VOUCH_CRM_RESOURCE, "--wait", "--timeout=45s"),
+		"Pacemaker has not finished its transition", error);
 	return VOUCH_OK;
 }
 
@@ -394,10 +390,6 @@ static enum vouch_error_code enlist(const struct edit *it,
 		vouch__resource_setting(it->cib, it->resource, "clone-max")
 			.text;
 	char value[32];
-	const char *const argv[] = {
-		VOUCH_CRM_RESOURCE,	     "--resource", it->clone, "--meta",
-		"--set-parameter=clone-max", value,	   NULL
-	};
 	int count;
 
 	VOUCH_TRY(hold(it, error));
@@ -405,8 +397,10 @@ static enum vouch_error_code enlist(const struct edit *it,
 	    count >= (int)it->change->member_count)
 		return VOUCH_OK;
 	VOUCH_PRINT(value, "--parameter-value=%u", it->change->member_count);
-	return vouch__cluster_tool_run(argv, "could not raise clone-max",
-				       error);
+	return vouch__cluster_tool_run(
+		VOUCH_LIST(VOUCH_CRM_RESOURCE, "--resource", it->clone,
+			   "--meta", "--set-parameter=clone-max", value),
+		"could not raise clone-max", error);
 }
 
 /* The clone stays, so that constraints and addresses do. The same change pauses
@@ -444,19 +438,13 @@ static enum vouch_error_code scores_remove(const struct edit *it,
 	for (uint32_t i = 0; i < it->cluster->member_count; i++) {
 		const char *name = it->cluster->members[i];
 		const xmlNode *node = vouch__node_find(it->cib, name);
-		const char *const argv[] = { VOUCH_CRM_ATTRIBUTE,
-					     "--delete",
-					     "--lifetime=forever",
-					     "--name",
-					     score,
-					     "--node",
-					     name,
-					     NULL };
 
 		if (node && vouch__setting_text(it->cib, node,
 						"instance_attributes", score))
 			VOUCH_TRY(vouch__cluster_tool_run(
-				argv,
+				VOUCH_LIST(VOUCH_CRM_ATTRIBUTE, "--delete",
+					   "--lifetime=forever", "--name",
+					   score, "--node", name),
 				"could not remove the promotion score of the "
 				"former agent",
 				error));
@@ -468,12 +456,10 @@ static enum vouch_error_code scores_remove(const struct edit *it,
 static enum vouch_error_code
 resume(const struct edit *it, const xmlNode *paused, struct vouch_error *error)
 {
-	const char *const argv[] = { VOUCH_CRM_RESOURCE, "--refresh",
-				     "--resource", it->clone, NULL };
-
 	VOUCH_TRY(vouch__cluster_tool_run(
-		argv, "could not make Pacemaker probe the servers again",
-		error));
+		VOUCH_LIST(VOUCH_CRM_RESOURCE, "--refresh", "--resource",
+			   it->clone),
+		"could not make Pacemaker probe the servers again", error));
 	VOUCH_TRY(scores_remove(it, error));
 	return cib_change("--delete", "resources", paused, error);
 }
@@ -521,13 +507,10 @@ static enum vouch_error_code limit_raise(const struct edit *it,
 static enum vouch_error_code clean_up(const struct edit *it,
 				      struct vouch_error *error)
 {
-	const char *const argv[] = {
-		VOUCH_CRM_RESOURCE, "--cleanup",      "--resource", it->name,
-		"--node",	    it->change->node, NULL
-	};
-
-	return vouch__cluster_tool_run(argv, "could not clean up the failure",
-				       error);
+	return vouch__cluster_tool_run(
+		VOUCH_LIST(VOUCH_CRM_RESOURCE, "--cleanup", "--resource",
+			   it->name, "--node", it->change->node),
+		"could not clean up the failure", error);
 }
 
 static enum vouch_error_code resource_inspect(struct edit *it,
