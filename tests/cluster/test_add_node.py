@@ -94,7 +94,7 @@ def bad_input(report: Report, it: Lab) -> None:
     before = written(it)
     done = fed(it, "n1", "member", "add", "n4", "--dry-run")
     report.check("add: a dry run names the new k, and changes nothing",
-                 done.returncode == 0 and "(k=2)" in done.stdout + done.stderr and written(it) == before, done.stdout + done.stderr)
+                 done.returncode == 0 and "With k=2" in done.stdout + done.stderr and written(it) == before, done.stdout + done.stderr)
 
 
 def add(report: Report, it: Lab) -> None:
@@ -131,7 +131,7 @@ def fail_over_and_remove(report: Report, it: Lab) -> None:
     report.check("remove: the primary is refused", done.returncode != 0 and "switchover" in done.stderr, done.stderr)
     done = fed(it, primary, "member", "remove", "n1", "--yes")
     report.check("remove: one command removes the dead node, and names the lower k", done.returncode == 0 and
-                 "(k=1)" in done.stdout + done.stderr and contract(it, primary).startswith("ANY 1 of"), done.stdout + done.stderr)
+                 "With k=1" in done.stdout + done.stderr and contract(it, primary).startswith("ANY 1 of"), done.stdout + done.stderr)
     rest = "n2", "n3", "n4"
     report.check("remove: no member lets n1 connect", it.becomes(lambda: not any(admits(it, node, "10.86.0.11") for node in rest)))
     vote_remove(it, "n1", rest)
@@ -167,7 +167,7 @@ def two_to_three(report: Report) -> None:
         done = fed(it, "n1", "member", "add", "n3", "--k=2", "--yes")
         print("# " + (done.stderr + done.stdout).replace("\n", "\n# "), flush=True)
         report.check("two: the plan names the restart, and the result the join", "will be restarted" in done.stdout + done.stderr and
-                     "vouch join n1" in done.stdout, done.stdout + done.stderr)
+                     "vouch join n1" in done.stdout and "Nothing was changed" not in done.stdout, done.stdout + done.stderr)
         token = done.stdout.partition("The join token is ")[2][:23]
         report.check("two: the join is killed before its last wait", killed_at(it, "n3", "eligibility", *JOIN, secret=token))
         join(it, "n3", token)

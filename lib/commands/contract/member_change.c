@@ -270,8 +270,8 @@ static void effects_introduce(const struct change *it, FILE *plan)
 	char phrase[VOUCH_PHRASE_SIZE];
 
 	vouch__terms_phrase(&it->terms, phrase);
-	(void)fprintf(plan, "Each commit will then wait for %s (k=%d).\n",
-		      phrase, it->terms.k);
+	(void)fprintf(plan, "With k=%d, each commit will then wait for %s.\n",
+		      it->terms.k, phrase);
 	if (it->is_live)
 		(void)fprintf(plan,
 			      "The primary (%s) keeps running, and its "

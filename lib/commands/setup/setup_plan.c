@@ -311,7 +311,7 @@ static void site_say(const struct setup_run *it, int changed,
 			    strcmp(it->name, "pgsql") != 0 ? it->name : "");
 }
 
-static struct json_object *result_json(const struct setup_run *it,
+static struct json_object *result_json(const struct setup_run *it, int changed,
 				       const struct vouch_name_list *unjoined,
 				       const struct vouch_summary *summary)
 {
@@ -323,7 +323,7 @@ static struct json_object *result_json(const struct setup_run *it,
 		(void)json_object_array_add(
 			names, json_object_new_string(unjoined->list[i]));
 #define PUT(key, value) (void)json_object_object_add(json, key, value)
-	PUT("changed", json_object_new_boolean(it->steps.done_count > 0));
+	PUT("changed", json_object_new_boolean(changed));
 	PUT("steps", vouch__steps_json(&it->steps));
 	PUT("name", json_object_new_string(it->name));
 	PUT("node", json_object_new_string(it->config->node));
@@ -349,7 +349,7 @@ static struct json_object *result_json(const struct setup_run *it,
 
 static void result_make(const struct setup_run *it)
 {
-	const int changed = it->steps.done_count > 0;
+	const int changed = it->steps.done_count > 0 || it->options.newcomer;
 	struct vouch_summary *summary = &it->call->summary;
 	struct vouch_name_list unjoined;
 
@@ -363,7 +363,7 @@ static void result_make(const struct setup_run *it)
 		state_say(it, changed, summary);
 		next_say(it, &unjoined, summary);
 	}
-	it->call->result = result_json(it, &unjoined, summary);
+	it->call->result = result_json(it, changed, &unjoined, summary);
 }
 
 enum vouch_error_code
