@@ -88,7 +88,7 @@ def bad_input(report: Report, it: Lab) -> None:
                                 ("n1", "member add n4=10.86.0.12 --invite", "listed twice"),
                                 ("n1", "member add n2", "is already a member"),
                                 ("n1", "member add n4 --k=4", "more than the number of standbys"),
-                                ("n2", "member add n4", "run this command on the primary"),
+                                ("n2", "member add n4", "this command on the primary, n1"),
                                 ("n4", "join n1", "vouch member add n4")):
         refused(it, report, node, words.split(), wanted)
     before = written(it)

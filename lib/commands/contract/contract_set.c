@@ -475,11 +475,12 @@ enum vouch_error_code contract_set(struct vouch_call *call,
 /* The lock of promotions cannot do this, because the restart needs that lock.
  */
 enum vouch_error_code contract_commands_lock(struct vouch_call *call,
-					     int changes_members, int *lock,
+					     int changes_members, int waits,
+					     int *lock,
 					     struct vouch_error *error)
 {
 	const struct vouch_deadline patience =
-		vouch__deadline_in(VOUCH_STATE_LOCK_MS);
+		vouch__deadline_in(waits ? VOUCH_STATE_LOCK_MS : 0);
 
 	*lock = call->dry_run ? -1 : vouch__descriptor_open(call->config_used);
 	while (*lock >= 0 &&
@@ -506,7 +507,7 @@ enum vouch_error_code vouch__contract_set(
 	int lock;
 
 	memset(result, 0, sizeof(*result));
-	VOUCH_TRY(contract_commands_lock(call, 0, &lock, error));
+	VOUCH_TRY(contract_commands_lock(call, 0, 1, &lock, error));
 	code = contract_set(call, options, 0, result, error);
 	vouch__lock_release(lock);
 	VOUCH_TRY(code);

@@ -36,8 +36,8 @@ struct contract_setting {
  * new contract could name the member that is being removed. Release the lock
  * with vouch__lock_release(). */
 VOUCH_MUST_CHECK enum vouch_error_code
-contract_commands_lock(struct vouch_call *call, int changes_members, int *lock,
-		       struct vouch_error *error);
+contract_commands_lock(struct vouch_call *call, int changes_members, int waits,
+		       int *lock, struct vouch_error *error);
 
 /* Changes the contract, also as a part of another command. Writes no summary.
  */

@@ -636,7 +636,8 @@ void vouch__additions_complete(struct vouch_call *call)
 		options.member = call->config.members[i];
 		if (vouch__policy_omits(&call->config, options.member.name) &&
 		    vouch__member_change(call, &options, &result, &error) !=
-			    VOUCH_OK)
+			    VOUCH_OK &&
+		    error.code != VOUCH_E_BUSY)
 			vouch__call_warn(call,
 					 "could not add %s to the contract: %s",
 					 options.member.name, error.text);
@@ -857,7 +858,9 @@ enum vouch_error_code vouch__member_change(
 	int lock;
 
 	memset(result, 0, sizeof(*result));
-	VOUCH_TRY(contract_commands_lock(call, 1, &lock, error));
+	/* The agent's job must not keep a policy waiting, and runs again. */
+	VOUCH_TRY(contract_commands_lock(
+		call, 1, options->verb != VOUCH_MEMBER_COMPLETE, &lock, error));
 	it->call = call;
 	it->config = &call->config;
 	it->steps = (struct vouch_steps){ .call = call, .error = &it->error };
