@@ -19,8 +19,7 @@ void agent_policy(struct agent *agent)
 		vouch__rejoin_by_policy(call);
 	else if (agent_has_marker(agent))
 		vouch__contract_by_policy(call);
-	/* The changes of the members exclude each other by locking that file.
-	 */
+	/* A change of the members locks the configuration file. */
 	if (!agent_notify_is("pre", "stop") && agent_has_marker(agent) &&
 	    agent_config_path(call->config.name, call->config_used, NULL) ==
 		    VOUCH_OK)

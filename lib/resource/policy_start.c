@@ -10,7 +10,7 @@
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
 
-enum { TURN_MS = 2000, PAUSE_MS = 50 };
+enum { TURN_MS = 2000, PAUSE_MS = 50, ADDITION_S = 600 };
 
 int agent_is_to_rejoin(const struct agent *agent)
 {
@@ -43,6 +43,20 @@ static int is_change_due(const struct vouch_config *config,
 	       (streaming > config->k && vouch__policy_has_lowered(config));
 }
 
+/* vouch member add may have left a change of the contract to the job. Only the
+ * CIB knows that, so a standby that is left out on purpose must not cost a job
+ * at each monitor. The new member connects again when its join ends. */
+static int may_complete_addition(const struct agent_run *run)
+{
+	VOUCH_EACH (stream, run->local.streams, run->local.stream_count)
+		if (run->local.state == VOUCH_RUN_WRITABLE &&
+		    stream->streaming == VOUCH_YES &&
+		    vouch__policy_omits(run->config, stream->name))
+			return !vouch__state_is_older(
+				run->config, VOUCH_FILE_ADMITTED, ADDITION_S);
+	return 0;
+}
+
 /* A probe that finds the server stopped is followed by its start. */
 void agent_policy_keep(struct agent_run *run)
 {
@@ -56,13 +70,8 @@ void agent_policy_keep(struct agent_run *run)
 		agent_job_request(AGENT_JOB_POLICY);
 	else
 		vouch__policy_refusal_note(run->config, "");
-	/* vouch member add may have left a change of the contract to the job.
-	 */
-	VOUCH_EACH (stream, run->local.streams, run->local.stream_count)
-		if (run->local.state == VOUCH_RUN_WRITABLE &&
-		    stream->streaming == VOUCH_YES &&
-		    vouch__policy_omits(run->config, stream->name))
-			agent_job_request(AGENT_JOB_POLICY);
+	if (may_complete_addition(run))
+		agent_job_request(AGENT_JOB_POLICY);
 }
 
 void agent_stop_expect(struct agent_run *run)

@@ -28,8 +28,8 @@ struct vouch_setup_options {
 	const char *addresses[VOUCH_CLIENT_KINDS];
 	int without_fencing, without_rewind;
 	int invite;
-	const char
-		*newcomer; /* of vouch member add, which needs only a token */
+	/* The node of vouch member add, which needs only a token. */
+	const char *newcomer;
 	/* Reads the one line of a file. For the path "-" it reads what the
 	 * person enters, and does not show it. */
 	enum vouch_error_code (*secret_read)(const char *path,
