@@ -135,7 +135,7 @@ static const char *silent_state(const struct vouch_facts *facts, uint8_t node)
 	if (facts->evidence->nodes[node].online == VOUCH_NO)
 		return "offline";
 	if (facts->refusals[node] == VOUCH_REFUSAL_ENTRY)
-		return "running, refuses vouch's login";
+		return "running, cannot be queried";
 	if (facts->refusals[node] == VOUCH_REFUSAL_STARTING)
 		return "starting";
 	if (facts->awaits_reclone[node])

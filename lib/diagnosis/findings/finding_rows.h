@@ -474,10 +474,10 @@ ROW(detect_down_alone, ONCE, FIRST_LINE(85, "down-here"),
     .from = "server: stopped")
 ROW(detect_shut_out, ONCE, FIRST_LINE(100, "shut-out"),
     .says = { "It is unknown whether @1 is the primary: PostgreSQL on @1 "
-	      "rejects vouch's login.",
+	      "rejects vouch's login or query.",
 	      "The error is: @q",
 	      "If other nodes can log in, check the password file on @h.",
-	      "Fix the login first. To see how, run on @1:" },
+	      "Fix that error first. To see how, run on @1:" },
     .command = "vouch doctor", .on = '1',
     .from = "rule 340 ATTEST_ABSENT")
 ROW(detect_unpromoted_and_blocked, EACH_NODE, FIRST_LINE(105, "unpromoted-primary"),
@@ -885,8 +885,8 @@ ROW(detect_started_manually, EACH_NODE, TROUBLE(176, "server-down"),
     .command = ASK_AGAIN " --node @1",
     .from = "cluster: operations")
 ROW(detect_login_is_rejected, EACH_NODE, TROUBLE(177, "server-down"),
-    .says = { "PostgreSQL on @1 rejects vouch's login: @q",
-	      "Fix the login first. To see how, run on @1:" },
+    .says = { "PostgreSQL on @1 rejects vouch's login or query: @q",
+	      "Fix that error first. To see how, run on @1:" },
     .command = "vouch doctor", .on = '1',
     .from = "rule 340 ATTEST_ABSENT")
 ROW(detect_rejects_here, ONCE, TROUBLE(178, "server-starting"),
