@@ -55,6 +55,7 @@ static void commit_end(bool has_committed)
 	if (is_asynchronous && has_committed)
 		pg_atomic_fetch_add_u64(&shared->asynchronous_commits, 1);
 	is_asynchronous = false;
+	catalogs_title_restore();
 	if (OidIsValid(MyProc->tempNamespaceId) && has_committed)
 		session_cleanup_precede();
 	/* A subscription worker commits prepared transactions without calling
@@ -67,13 +68,13 @@ static void commit_end(bool has_committed)
 	is_raised = false;
 }
 
-/* A shutdown does not interrupt the SQL of a WAL sender. A subscription worker
- * runs no statement, but confirms the recovered commits to its publisher after
- * its first transaction. */
+/* A shutdown does not interrupt the SQL of a WAL sender. A background worker
+ * can read without a statement, and confirm the recovered commits to another
+ * server. Its first transaction is the one that connects to its database. */
 static bool is_held_at_commit(void)
 {
 	return am_walsender ? shared->primary_reads == READS_SHUT_DOWN
-			    : IsLogicalWorker();
+			    : MyBackendType == B_BG_WORKER && MyDatabaseId;
 }
 
 void commit_on_event(XactEvent event, void *unused)
@@ -82,6 +83,13 @@ void commit_on_event(XactEvent event, void *unused)
 		if (shared->primary_reads != READS_RELEASED &&
 		    is_held_at_commit())
 			reads_await(NULL, InvalidOid);
+		if (MyXactFlags & XACT_FLAGS_ACQUIREDACCESSEXCLUSIVELOCK)
+			catalogs_precommit();
+#if PG_VERSION_NUM >= 170000
+		/* Only a login reads this. Its trigger could be held. */
+		if (session_kind == SESSION_OPERATOR && reads_are_held())
+			MyDatabaseHasLoginEventTriggers = false;
+#endif
 		commit_begin(XactLastRecEnd != 0 &&
 			     TransactionIdIsValid(GetTopTransactionIdIfAny()));
 	} else {

@@ -105,7 +105,13 @@ bool finishes_prepared_transaction(const Node *statement);
 void commit_begin(bool has_written);
 void commit_on_event(XactEvent event, void *unused);
 
-/* wait.c */
+/* catalogs.c */
+void catalogs_precommit(void);
+void catalogs_title_restore(void);
+
+/* wait.c. The link is a SHM_QUEUE before PostgreSQL 16, then a dlist_node. */
+typedef __typeof__(MyProc->syncRepLinks) queue_link;
+XLogRecPtr acknowledged_lsn(void);
 bool wait_initialize(void);
 void wait_protect(void);
 void wait_unprotect(void);

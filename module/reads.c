@@ -7,9 +7,23 @@
 
 #include "access/parallel.h"
 #include "access/transam.h"
+#include "catalog/pg_authid.h"
+#include "catalog/pg_proc.h"
 #include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 
 enum { POLL_MS = 100 };
+
+/* Health checks use these functions and views, which show no table's rows. */
+static const char health_names[] =
+	" pg_is_in_recovery pg_is_wal_replay_paused pg_current_wal_lsn"
+	" pg_last_wal_receive_lsn pg_last_wal_replay_lsn"
+	" pg_last_xact_replay_timestamp pg_postmaster_start_time now"
+	" clock_timestamp extract date_part version current_setting set_config"
+	" current_database current_schema pg_backend_pid inet_server_addr"
+	" inet_server_port pg_advisory_unlock_all pg_stat_get_activity"
+	" pg_stat_get_wal_senders pg_stat_get_wal_receiver pg_stat_replication"
+	" pg_stat_wal_receiver ";
 
 bool reads_are_held(void)
 {
@@ -38,10 +52,7 @@ void reads_update(void)
 	LWLockAcquire(shared->lock, LW_EXCLUSIVE);
 	if (shared->recovered_lsn == InvalidXLogRecPtr)
 		shared->recovered_lsn = flushed_lsn();
-	LWLockAcquire(SyncRepLock, LW_SHARED);
-	is_replicated =
-		WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH] >= shared->recovered_lsn;
-	LWLockRelease(SyncRepLock);
+	is_replicated = acknowledged_lsn() >= shared->recovered_lsn;
 	LWLockRelease(shared->lock);
 	if (is_replicated)
 		reads_release();
@@ -81,12 +92,14 @@ bool reads_shut_down(void)
 	return shared->primary_reads == READS_SHUT_DOWN;
 }
 
-/* Drivers and poolers send these statements to prepare a connection. */
+/* Drivers and poolers send these statements to prepare or reset a session. */
 static bool is_session_control(const Node *statement)
 {
 	return IsA(statement, VariableSetStmt) ||
 	       IsA(statement, VariableShowStmt) ||
-	       IsA(statement, DiscardStmt) ||
+	       IsA(statement, DiscardStmt) || IsA(statement, UnlistenStmt) ||
+	       IsA(statement, ClosePortalStmt) ||
+	       IsA(statement, DeallocateStmt) ||
 	       (IsA(statement, TransactionStmt) &&
 		!finishes_prepared_transaction(statement));
 }
@@ -102,16 +115,34 @@ static bool is_administration(const PlannedStmt *plan)
 	return true;
 }
 
+static bool is_for_health(Oid object, char *(*name_of)(Oid))
+{
+	const char *name =
+		object && object < FirstNormalObjectId ? name_of(object) : NULL;
+
+	return name && strstr(health_names, psprintf(" %s ", name));
+}
+
 /* A driver that searches for the primary must not hang on a former primary. The
- * functions of a query without tables are checked one by one. */
+ * functions of a query are checked one by one. Casts and operators are
+ * immutable, and pg_stat_replication joins pg_authid. */
 static bool shows_no_row(const PlannedStmt *plan, Oid function)
 {
 	if (!plan)
-		return function == F_PG_IS_IN_RECOVERY ||
-		       function == F_VERSION ||
-		       function == F_CURRENT_SETTING_TEXT;
-	return plan->utilityStmt ? is_session_control(plan->utilityStmt)
-				 : plan->relationOids == NIL;
+		return is_for_health(function, get_func_name) ||
+		       (OidIsValid(function) &&
+			function < FirstGenbkiObjectId &&
+			func_volatile(function) == PROVOLATILE_IMMUTABLE);
+	if (plan->utilityStmt)
+		return is_session_control(plan->utilityStmt);
+	for (int i = 0; i < list_length(plan->relationOids); i++) {
+		const Oid relation = list_nth_oid(plan->relationOids, i);
+
+		if ((i == 0 || relation != AuthIdRelationId) &&
+		    !is_for_health(relation, get_rel_name))
+			return false;
+	}
+	return true;
 }
 
 static bool is_exempt(const PlannedStmt *plan, Oid function)

@@ -166,20 +166,25 @@ void wait_unprotect(void)
 	}
 }
 
+XLogRecPtr acknowledged_lsn(void)
+{
+	XLogRecPtr lsn;
+
+	LWLockAcquire(SyncRepLock, LW_SHARED);
+	lsn = WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH];
+	LWLockRelease(SyncRepLock);
+	return lsn;
+}
+
 int waiting_commits_count(void)
 {
 	int count = 0;
 
 	LWLockAcquire(SyncRepLock, LW_SHARED);
 	for (int mode = 0; mode < NUM_SYNC_REP_WAIT_MODE; mode++) {
-#if PG_VERSION_NUM >= 160000
-		const dlist_node *head = &WalSndCtl->SyncRepQueue[mode].head,
-				 *link;
-#else
-		const SHM_QUEUE *head = &WalSndCtl->SyncRepQueue[mode], *link;
-#endif
+		queue_link *head = (queue_link *)&WalSndCtl->SyncRepQueue[mode];
 
-		for (link = head->next; link != head; link = link->next)
+		for (queue_link *at = head->next; at != head; at = at->next)
 			count++;
 	}
 	LWLockRelease(SyncRepLock);

@@ -1,13 +1,29 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Clients do not see what recovery has made visible, and cannot promote."""
 import io
+import os
 import signal
 import socket
+import subprocess
 from typing import Any
 
-from plain_servers import Installation, Session, Standby, Statement, has_exited, insert, primary, until
+from plain_servers import TOP, Installation, Server, Session, Standby, Statement, has_exited, insert, primary, until
 
 COUNT = "SELECT count(*) FROM t"
+HEALTH_CHECKS = {
+    "HAProxy": ["SELECT pg_is_in_recovery()::text", "SELECT CASE WHEN NOT pg_is_in_recovery() THEN 'primary' ELSE 'standby' END || '!'",
+                "SELECT extract(epoch FROM now() - pg_last_xact_replay_timestamp())::int < 10"],
+    "PgBouncer": ["select 1", "SET application_name = 'x'", "DISCARD ALL", "DEALLOCATE ALL"],
+    "pgpool-II": ["SELECT pg_catalog.current_setting('server_version_num')", "SELECT pg_catalog.version()",
+                  "SELECT pg_catalog.pg_current_wal_lsn()", "SELECT pg_catalog.pg_last_wal_replay_lsn()",
+                  "SELECT count(*) FROM (SELECT status, conninfo FROM pg_catalog.pg_stat_wal_receiver) r",
+                  "SELECT application_name, state, sync_state, (EXTRACT(EPOCH FROM replay_lag) * 1000000)::BIGINT"
+                  " FROM pg_catalog.pg_stat_replication"],
+    "libpq, pgx and JDBC": ["SELECT pg_catalog.pg_is_in_recovery()", "show transaction_read_only", "select current_schema()",
+                            "select current_catalog"],
+    "Npgsql": ["select pg_is_in_recovery(); SHOW default_transaction_read_only", "SET SESSION AUTHORIZATION DEFAULT; RESET ALL; CLOSE ALL;"
+               " UNLISTEN *; SELECT pg_advisory_unlock_all(); DISCARD SEQUENCES; DISCARD TEMP"],
+    "asyncpg": ["SELECT pg_advisory_unlock_all(); CLOSE ALL; UNLISTEN *; RESET ALL", "SELECT set_config('jit', 'off', false)"]}
 
 
 def large_object_read(cursor: Any) -> None:
@@ -108,3 +124,77 @@ def manual_starts(it: Installation) -> None:
         it.check("the library alone does nothing", server.agent_session().run("SHOW vouch.state"), "")
     finally:
         it.run(*control, "stop", "-m", "immediate", check=False)
+
+
+def held_again(server: Server, *settings: str, libraries: tuple[str, ...] = ()) -> None:
+    server.stop(signal.SIGQUIT)
+    server.start("a", *settings, libraries=libraries)
+
+
+def health_checks(it: Installation) -> None:
+    server = primary(it, "a")
+    server.sql(insert(1), "CREATE FUNCTION peek() RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN (TABLE t); END'",
+               "CREATE VIEW public.pg_stat_replication AS TABLE t", "GRANT SELECT ON public.pg_stat_replication TO app",
+               "CREATE FUNCTION public.now(oid) RETURNS bytea IMMUTABLE LANGUAGE internal AS 'be_lo_get'")
+    held_again(server)
+    listed = Standby(server, "unlisted")
+    for program, statements in HEALTH_CHECKS.items():
+        clients = {statement: Session(server).send(statement) for statement in statements}
+        it.check(f"while reads are held, these get an answer: {program}",
+                 [statement for statement, one in clients.items() if one.outcome == "waits" or one.message], [])
+        for one in clients.values():
+            one.connection.close()
+    listed.connection.close()
+    for statement in ("SELECT (TABLE t)::text", "SELECT peek()", "SELECT table_to_xml('t', true, true, '')", "SELECT public.now(4711)",
+                      "SELECT query_to_xml('TABLE t', true, true, '')", "TABLE public.pg_stat_replication", "TABLE pg_roles",
+                      "SELECT id FROM pg_stat_replication, t", "SELECT ts_stat('SELECT id::text::tsvector FROM t')"):
+        it.check("reads stay held for " + statement, Session(server).send(statement).outcome, "waits")
+
+
+def login_trigger(it: Installation) -> None:
+    if it.major < 17:
+        return
+    server = primary(it, "a")
+    server.sql("CREATE FUNCTION greet() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN RAISE NOTICE '%', count(*) FROM t; END$$",
+               "CREATE EVENT TRIGGER greet ON login EXECUTE FUNCTION greet()")
+
+    def login(user: str) -> object:
+        done = subprocess.run([it.bindir + "/psql", "-XAtc", "SHOW event_triggers", f"host={server.data} port=5432 dbname=postgres "
+                               f"user={user} connect_timeout={3 if user == 'app' and it.has_module else 60}"],
+                              capture_output=True, text=True, check=False)
+        return done.stdout.strip(), "NOTICE" in done.stderr
+
+    held_again(server)
+    it.differs("an operator logs in without the trigger while reads are held", login("postgres"), ("on", False), ("on", True))
+    it.differs("a client does not bypass the trigger", login("app"), ("", False), ("on", True))
+    Standby(server, "a").acknowledge()
+    it.check("the trigger runs for operators again", login("postgres"), ("on", True))
+
+
+def pglogical(it: Installation) -> None:
+    """Its commits wait only if the module forces that. Debian 12 has pglogical only for its own PostgreSQL."""
+    if it.bindir != "/usr/lib/postgresql/15/bin":
+        return
+    if not os.path.exists("/usr/lib/postgresql/15/lib/pglogical.so"):
+        subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-module"], check=True)
+    settings, libraries = ["wal_level=logical", "vouch.force_synchronous_commit=on"], ("pglogical",)
+    if "output_plugin_libraries" in it.run(it.bindir + "/postgres", "--describe-config"):
+        settings.append("output_plugin_libraries=pglogical_output")
+    source, server = (it.server(name).start("", *settings, libraries=libraries) for name in ("provider", "subscriber"))
+    for node, name in ((source, "provider"), (server, "subscriber")):
+        node.sql("CREATE EXTENSION pglogical", f"SELECT pglogical.create_node('{name}', 'host={node.data} port=5432 user=postgres')")
+    source.sql("SELECT pglogical.replication_set_add_table('default', 't')")
+    server.sql(f"SELECT pglogical.create_subscription('s', 'host={source.data} port=5432 user=postgres', synchronize_data := false)")
+    until(lambda: source.sql("SELECT count(*) FROM pg_stat_replication WHERE application_name = 's' AND state = 'streaming'"))
+    source.stop()
+    source.start("s", *settings, libraries=libraries).sql("SET vouch.reads = 'release'")
+    server.stop()
+    server.start("a", *settings, libraries=libraries).sql("SET vouch.reads = 'release'")
+    writer = Session(source).send(insert(1))
+    waiting = "SELECT count(*) FROM pg_stat_activity WHERE backend_type LIKE 'pglogical%%' AND wait_event = '%s'"
+    until(lambda: server.sql(waiting % "SyncRep"))
+    held_again(server, *settings, libraries=libraries)
+    writer.thread.join(15)
+    it.check("pglogical confirms no unreplicated commit after a restart", writer.outcome, "waits")
+    Standby(server, "a").acknowledge()
+    it.check("pglogical confirms that commit after its replication", writer.result(), "success")
