@@ -159,14 +159,19 @@ static void libpq_write(struct writer *it)
 	login_write(it);
 }
 
+/* From 42.7.11 on, a silent host uses up the timeout of all later hosts, which
+ * then count as failed too. In a random order, a later attempt reaches the
+ * primary first. A writer then skips the silent host until the primary fails. */
 static void jdbc_write(struct writer *it)
 {
 	list_write(it, "jdbc:postgresql://", java_endpoint_write);
 	path_write(it, UNRESERVED);
 	option_write(it, "targetServerType",
 		     it->to->is_reader ? "preferSecondary" : "primary");
-	if (it->to->is_reader)
+	if (it->to->is_reader || it->to->count > 1)
 		option_write(it, "loadBalanceHosts", "true");
+	if (!it->to->is_reader && it->to->count > 1)
+		number_write(it, "hostRecheckSeconds", 86400);
 	number_write(it, "connectTimeout", 1);
 	if (it->to->socket_timeout_s > 0)
 		number_write(it, "socketTimeout", it->to->socket_timeout_s);
@@ -224,10 +229,13 @@ static void npgsql_write(struct writer *it)
 		list_write(it, "Host=", vouch__endpoint_write);
 	}
 	option_write(it, "Database", to->database);
-	/* Npgsql rejects a role for a single host. */
-	if (to->count > 1)
+	/* Npgsql rejects a role for a single host. By default, it would take
+	 * the new primary for a standby for another 10 seconds. */
+	if (to->count > 1) {
 		option_write(it, "Target Session Attributes",
 			     to->is_reader ? "prefer-standby" : "primary");
+		number_write(it, "Host Recheck Seconds", 1);
+	}
 	number_write(it, "Timeout", 4);
 	/* The default would fail a statement after 30 seconds. */
 	number_write(it, "Command Timeout", to->socket_timeout_s);
@@ -265,6 +273,8 @@ static const struct driver {
 		.title = "JDBC",
 		.syntax = URL,
 		.write = jdbc_write,
+		.usage = "with a list of hosts, repeat a connection attempt "
+			 "that fails, as a pool does",
 		.hang = "a statement can hang for over two hours when the "
 			"primary loses power",
 		.limit = { "socketTimeout ends a wait after ", " s" },
