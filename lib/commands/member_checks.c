@@ -145,7 +145,8 @@ static enum vouch_error_code entry_check(struct vouch_context *context,
 	    context->engine->refusal_observe(context->config, member,
 					     deadline) != VOUCH_REFUSAL_ENTRY ||
 	    context->engine->probe(context->config, member, deadline, &probe,
-				   &why) == VOUCH_OK)
+				   &why) == VOUCH_OK ||
+	    strstr(why.text, VOUCH_LOCK_TIMEOUT)) /* no lock outlasts a stop */
 		return VOUCH_OK;
 	return vouch__error_set(
 		error, VOUCH_E_STATE,

@@ -83,6 +83,8 @@ struct vouch_facts {
 	uint8_t waits; /* a commit of this node's server waits longer than it
 			  may */
 	char waiting_since[VOUCH_SINCE_SIZE]; /* "02:10"; "": not known */
+	/* A waiting commit here, if a lock also blocks vouch's queries. */
+	char locker[VOUCH_TEXT_SIZE];
 	enum vouch_block_cause block;	      /* of the primary's commits */
 	uint8_t has_no_xids; /* the primary assigns no transaction IDs */
 	/* What the primary would replay after a crash of its server. */

@@ -293,7 +293,7 @@ static void fallback_write(const struct vouch_facts *facts, FILE *out)
 	struct vouch_node_set writable;
 
 	if (!facts->evidence || !vouch__facts_is_managed(facts) ||
-	    facts->evidence->after.quorate != VOUCH_YES)
+	    facts->evidence->after.quorate != VOUCH_YES || facts->locker[0])
 		return;
 	vouch__facts_writable(facts, &writable);
 	/* A manual primary may stay, as it does if its start has failed. */

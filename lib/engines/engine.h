@@ -14,6 +14,9 @@
 
 #include "engines/engine_types.h"
 
+/* An error's text has this after a wait for a lock, in every locale. */
+#define VOUCH_LOCK_TIMEOUT "lock timeout"
+
 struct vouch_engine_admin;
 struct vouch_upgrade_job;
 

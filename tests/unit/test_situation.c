@@ -402,6 +402,11 @@ static void a_primary_that_lets_vouch_in_no_more_is_not_lost(void **state)
 	assert_string_equal(summary.sentences[1].text, "The error is: no "
 						       "password.");
 	assert_string_equal(summary.command.node, "n1");
+	facts.here = N1;
+	(void)strcpy(facts.locker, "process 7 (COMMIT)");
+	assert_string_equal(summary_text(), "commits-hang");
+	assert_true(mentions("process 7 (COMMIT)"));
+	assert_string_equal(summary.command.text, "vouch restart n1");
 }
 
 /* Its clients may reach it: whoever does not must not report that there is
@@ -1007,6 +1012,9 @@ static int fault_apply(int fault)
 	case 12:
 		recorded.epoch = recorded.amendment.number = 1;
 		recorded.outcome = VOUCH_GRANT_DONE;
+		return 1;
+	case 13:
+		VOUCH_COPY(facts.locker, "process 7 (COMMIT)");
 		return 1;
 	case 11:
 		module = VOUCH_MODULE_DEGRADED;

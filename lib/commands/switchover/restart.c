@@ -18,6 +18,7 @@
 #include "commands/members.h"
 #include "commands/progress_wait.h"
 #include "commands/steps.h"
+#include "engines/postgresql/server/waiters.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
 #include "records/peers/peer_positions.h"
@@ -43,6 +44,7 @@ struct restart {
 			*/
 	int lowers; /* a standby needs more of a setting than is configured */
 	int stays;  /* in place, because a switchover would lose something */
+	int is_stuck; /* this node is the primary, and a commit waits there */
 	struct impact impact;
 	struct vouch_error error;
 };
@@ -153,6 +155,7 @@ static enum vouch_error_code next_find(struct restart *it)
 	it->next = it->primary;
 	for (uint32_t i = 0; i < count; i++) {
 		if (i == it->primary ||
+		    it->probes[it->primary].condition != VOUCH_PRESENT ||
 		    !vouch__probe_is_standby(&it->probes[i]) ||
 		    (it->next != it->primary &&
 		     vouch__probe_end(&it->probes[i]) <=
@@ -170,6 +173,22 @@ static enum vouch_error_code next_find(struct restart *it)
 					  name_of(it, it->next), &it->error);
 }
 
+/* The locks of a waiting commit can block every query of the primary. Only a
+ * restart releases them without a standby. */
+static void primary_find(struct restart *it)
+{
+	const struct vouch_config *config = it->config;
+	const struct vouch_member *self =
+		vouch__config_member(config, config->node);
+	char waiter[VOUCH_TEXT_SIZE];
+
+	members_ask(&it->context, it->wait.deadline, it->probes);
+	it->primary = members_primary(config, it->probes);
+	it->is_stuck = self && vouch__pg_waiter_find(config, waiter);
+	if (it->is_stuck && it->primary == config->member_count)
+		it->primary = (uint32_t)(self - config->members);
+}
+
 static enum vouch_error_code cluster_check(struct restart *it)
 {
 	if (!it->context.cluster_ops)
@@ -183,8 +202,7 @@ static enum vouch_error_code cluster_check(struct restart *it)
 		return cluster_is_silent(it->config, &it->error);
 	VOUCH_TRY(
 		cluster_is_acting(&it->context, it->wait.deadline, &it->error));
-	members_ask(&it->context, it->wait.deadline, it->probes);
-	it->primary = members_primary(it->config, it->probes);
+	primary_find(it);
 	if (it->primary == it->config->member_count)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -300,6 +318,9 @@ static enum vouch_error_code prepare(void *state)
 {
 	struct restart *it = state;
 
+	/* No inventory is possible, and a restart in place destroys nothing. */
+	if (it->probes[it->primary].condition != VOUCH_PRESENT)
+		return VOUCH_OK;
 	impact_begin_running(&it->impact, it->config);
 	in_place_prefer(it);
 	(void)takeover_name(it, &it->impact);
@@ -517,8 +538,10 @@ static enum vouch_error_code answer_await(struct restart *it, uint32_t i,
 		code = it->context.engine->run_observe(
 			it->config, &it->config->members[i], it->wait.deadline,
 			run, &it->error);
-	while (code != VOUCH_OK && vouch__wait(patience, VOUCH_POLL_MS));
-	return code;
+	while (code != VOUCH_OK && !it->is_stuck &&
+	       vouch__wait(patience, VOUCH_POLL_MS));
+	/* A server that is locked responds only after the restart. */
+	return it->is_stuck && i == it->primary ? VOUCH_OK : code;
 }
 
 static enum vouch_error_code server_restart(struct restart *it, uint32_t i)

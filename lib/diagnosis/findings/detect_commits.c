@@ -8,6 +8,13 @@ int detect_blocked_commits(struct detection *it)
 	return it->facts->block != VOUCH_BLOCK_NONE;
 }
 
+int detect_locked_out(struct detection *it)
+{
+	if (it->facts->locker[0] != '\0')
+		say(it, "commits are blocked, and a lock blocks vouch's queries");
+	return it->facts->locker[0] != '\0';
+}
+
 int detect_stuck_wal(struct detection *it)
 {
 	const struct vouch_config *config = it->snapshot->config;

@@ -40,6 +40,7 @@
  *   @W         the warning of the agent on @1
  *   @x         how much WAL this node has left to replay
  *   @X         why this node's server rejects connections
+ *   @Y         the waiting commit that may lock vouch out
  *   @y         how many MB the primary would replay after a crash
  *   @b @B      the obstacle on @1, or else of the resource, and its fix
  *   @d @D      the obstacle to the fencing of @1, and its fix
@@ -217,6 +218,15 @@ ROW(detect_few_slots, NEXT_START, CHECK("settings", "P6-S1"))
 ROW(detect_raised_settings, NEXT_START, CHECK("settings", "P6-S3"), NOTICE)
 ROW(detect_few_senders, ONCE, CHECK("settings", "P6-S1"))
 ROW(detect_delayed_standby, ONCE, CHECK("settings", "P6-S3"), NOTICE)
+ROW(detect_locked_out, ONCE, CHECK("commits", "P6-S1"),
+    FIRST_LINE(87, "commits-hang"),
+    .says = { "@h is the primary, but commits are blocked, and a lock blocks "
+	      "vouch's queries.",
+	      "A commit keeps its locks while it waits for a standby: @Y.",
+	      "Unless a standby returns, release the locks before you lower k. "
+	      "On @h, run:" },
+    .command = "vouch restart @h", .on = 'h',
+    .from = "primary: waiting commits")
 ROW(detect_waiting_commits, ONCE, CHECK("commits", "P6-S1"),
     FIRST_LINE(470, "commits-hang"),
     .says = { "@p is the primary, but commits @w: each commit must be "

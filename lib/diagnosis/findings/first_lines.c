@@ -149,6 +149,8 @@ static const char *plain_value(const struct filling *filling, char letter)
 		return facts->replay_left;
 	case 'X':
 		return facts->rejection;
+	case 'Y':
+		return facts->locker;
 	case 'q':
 		return reason_of(facts, filling->about);
 	case 'W':

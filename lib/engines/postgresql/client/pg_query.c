@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <poll.h>
 
+#include "engines/engine.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/wal/wal.h"
 
@@ -86,6 +87,14 @@ static void password_hide(PGconn *connection, char *text)
 			memset(at, '*', length);
 }
 
+static const char *lock_note(const char *state, const char *message)
+{
+	return state && strcmp(state, "55P03") == 0 && message &&
+			       !strstr(message, VOUCH_LOCK_TIMEOUT)
+		       ? " (" VOUCH_LOCK_TIMEOUT ")"
+		       : "";
+}
+
 enum vouch_error_code vouch__pg_failure_read(PGconn *connection, char *state,
 					     struct vouch_error *error)
 {
@@ -104,7 +113,8 @@ enum vouch_error_code vouch__pg_failure_read(PGconn *connection, char *state,
 	location = strstr(text, "\nLOCATION");
 	length = location != NULL ? (int)(location - text)
 				  : (int)strcspn(text, "\n");
-	return vouch__error_set(error, VOUCH_E_ENGINE, "%.*s", length, text);
+	return vouch__error_set(error, VOUCH_E_ENGINE, "%.*s%s", length, text,
+				lock_note(found, text));
 }
 
 /* After a query has timed out, libpq only reports that it is in progress. */
@@ -161,8 +171,9 @@ static enum vouch_error_code result_check(const PGresult *result, char *state,
 	    strlen(reported) < VOUCH_PG_STATE_SIZE)
 		strcpy(state, reported);
 	return vouch__error_set(
-		error, VOUCH_E_ENGINE, "PostgreSQL reported: %s",
-		message != NULL ? message : "an unexpected result");
+		error, VOUCH_E_ENGINE, "PostgreSQL reported: %s%s",
+		message != NULL ? message : "an unexpected result",
+		lock_note(reported, message));
 }
 
 /* Keeps the first result, and reads on to the end. Any failed result is an

@@ -7,6 +7,7 @@
 
 #include "common/file_system.h"
 #include "common/log_line.h"
+#include "engines/postgresql/server/process.h"
 
 enum {
 	WAITING_MS = 1500,  /* without activity, if a title shows the wait */
@@ -34,6 +35,7 @@ struct child {
 	int is_waiting, is_extension;
 	unsigned long long ticks; /* of CPU time */
 	char title[TITLE_SIZE];
+	size_t name; /* where the title continues after cluster_name */
 };
 
 struct census {
@@ -56,6 +58,7 @@ static void title_parse(struct child *child)
 	cluster_end = strstr(name, ": ");
 	if (cluster_end)
 		name = cluster_end + 2;
+	child->name = (size_t)(name - child->title);
 	has_client = strpbrk(name, "[(") != NULL;
 	child->is_waiting = strstr(name, " waiting for ") != NULL;
 	child->is_extension =
@@ -175,6 +178,37 @@ int vouch__pg_waiters_suspend(pid_t postmaster, struct vouch_deadline deadline)
 		    child.is_waiting && keeps_waiting(&child, patience))
 			count += kill(child.pid, SIGSTOP) == 0;
 	return count;
+}
+
+/* The server module adds the catalog to the title. */
+int vouch__pg_waiter_find(const struct vouch_config *config,
+			  char text[VOUCH_TEXT_SIZE])
+{
+	FILE *list = children_open(vouch__pg_pid_written(config));
+	struct vouch_pg_control control;
+	struct child child, best = { 0 };
+	int best_rank = -1;
+
+	while (child_next(list, &child)) {
+		const int rank =
+			2 * (strstr(child.title, " locking ") != NULL) +
+			(strstr(child.title + child.name, config->database) != NULL);
+
+		if (child.is_waiting && rank > best_rank) {
+			best = child;
+			best_rank = rank;
+		}
+	}
+	if (best_rank < 0 ||
+	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) !=
+		    VOUCH_OK ||
+	    control.state != VOUCH_PG_IN_PRODUCTION ||
+	    !keeps_waiting(&best, vouch__deadline_in(STUCK_MS)))
+		return 0;
+	*strstr(best.title + best.name, " waiting for ") = '\0';
+	(void)snprintf(text, VOUCH_TEXT_SIZE, "process %d (%.150s)", best.pid,
+		       best.title + best.name);
+	return 1;
 }
 
 /* A postmaster that saw a backend die would terminate the checkpointer. While

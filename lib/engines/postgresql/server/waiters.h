@@ -31,6 +31,11 @@ struct vouch_pg_waiters {
  * the default handler of SIGTERM would try to abort that commit, and panic. */
 int vouch__pg_waiters_suspend(pid_t postmaster, struct vouch_deadline deadline);
 
+/* Describes a commit that is stuck on this node's primary, without a login. It
+ * prefers one that has locked a catalog. Returns false if there is none. */
+int vouch__pg_waiter_find(const struct vouch_config *config,
+			  char text[VOUCH_TEXT_SIZE]);
+
 /* Call this repeatedly during the shutdown. Afterwards the postmaster may need
  * SIGCONT to handle another signal. */
 void vouch__pg_waiters_bypass(pid_t postmaster,
