@@ -115,11 +115,8 @@ static bool is_administration(const PlannedStmt *plan)
 	return true;
 }
 
-static bool is_for_health(Oid object, char *(*name_of)(Oid))
+static bool is_for_health(const char *name)
 {
-	const char *name =
-		object && object < FirstNormalObjectId ? name_of(object) : NULL;
-
 	return name && strstr(health_names, psprintf(" %s ", name));
 }
 
@@ -129,17 +126,17 @@ static bool is_for_health(Oid object, char *(*name_of)(Oid))
 static bool shows_no_row(const PlannedStmt *plan, Oid function)
 {
 	if (!plan)
-		return is_for_health(function, get_func_name) ||
-		       (OidIsValid(function) &&
-			function < FirstGenbkiObjectId &&
-			func_volatile(function) == PROVOLATILE_IMMUTABLE);
+		return OidIsValid(function) && function < FirstGenbkiObjectId &&
+		       (func_volatile(function) == PROVOLATILE_IMMUTABLE ||
+			is_for_health(get_func_name(function)));
 	if (plan->utilityStmt)
 		return is_session_control(plan->utilityStmt);
 	for (int i = 0; i < list_length(plan->relationOids); i++) {
 		const Oid relation = list_nth_oid(plan->relationOids, i);
 
-		if ((i == 0 || relation != AuthIdRelationId) &&
-		    !is_for_health(relation, get_rel_name))
+		if (relation >= FirstNormalObjectId ||
+		    ((i == 0 || relation != AuthIdRelationId) &&
+		     !is_for_health(get_rel_name(relation))))
 			return false;
 	}
 	return true;

@@ -52,22 +52,15 @@ static void on_exit_uncount(int code, Datum unused)
 	counted_set(false);
 }
 
-/* No timeout applies yet when a login waits for a catalog. The login would keep
- * its connection slot after its client has left. The setting lasts until the
- * login's transaction ends. */
-static void client_watch(void)
+void session_begin(const Port *port)
 {
-	/* This reports a failure as an error. */
+	/* A login that waits for a catalog must not keep its slot after its
+	 * client has left. The setting ends with the login's transaction. */
 	(void)set_config_option("client_connection_check_interval", "500",
 				PGC_USERSET, PGC_S_SESSION, GUC_ACTION_LOCAL,
 				true, ERROR, false);
 	enable_timeout_after(CLIENT_CONNECTION_CHECK_TIMEOUT,
 			     client_connection_check_interval);
-}
-
-void session_begin(const Port *port)
-{
-	client_watch();
 	session_kind = session_classify(port);
 	/* A shutdown terminates the WAL senders only after all backends. */
 	if (am_walsender || session_is_exempt())

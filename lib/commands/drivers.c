@@ -161,7 +161,7 @@ static void libpq_write(struct writer *it)
 
 /* From 42.7.11 on, a silent host uses up the timeout of all later hosts, which
  * then count as failed too. In a random order, a later attempt reaches the
- * primary first. A writer then skips the silent host until the primary fails. */
+ * primary first. A writer then skips the silent host for a day. */
 static void jdbc_write(struct writer *it)
 {
 	list_write(it, "jdbc:postgresql://", java_endpoint_write);

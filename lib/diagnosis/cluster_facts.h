@@ -85,7 +85,7 @@ struct vouch_facts {
 	char waiting_since[VOUCH_SINCE_SIZE]; /* "02:10"; "": not known */
 	/* A waiting commit here, if a lock also blocks vouch's queries. */
 	char locker[VOUCH_TEXT_SIZE];
-	enum vouch_block_cause block;	      /* of the primary's commits */
+	enum vouch_block_cause block; /* of the primary's commits */
 	uint8_t has_no_xids; /* the primary assigns no transaction IDs */
 	/* What the primary would replay after a crash of its server. */
 	uint64_t replay_due_mb;

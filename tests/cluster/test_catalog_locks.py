@@ -19,7 +19,6 @@ from policies import Pair  # noqa: E402
 
 PSQL = "runuser -u postgres -- %spsql -XAtq" % PG_BIN
 CATALOGS = "select relname from pg_class where relkind = 'r' and relnamespace = 11 order by 1"
-BLOCK_REPLICATION = ("pg_authid", "pg_database", "pg_db_role_setting")
 
 
 class Locked:
@@ -84,7 +83,7 @@ def advice(one: Locked, relation: str) -> None:
 def standby(one: Locked, relation: str) -> None:
     one.commit(relation)
     one.ban("--clear")
-    if relation in BLOCK_REPLICATION:
+    if relation == "pg_authid":  # That lock blocks replication logins too.
         one.it.on(one.node, "vouch", "--yes", "restart", one.node, timeout=300)
     one.report.check(relation + ": the standby's return lets commits go on", one.commits_go_on())
 

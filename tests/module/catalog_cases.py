@@ -11,8 +11,6 @@ import psycopg2.extras
 from plain_servers import Installation, Server, Session, Standby, insert, primary, until
 
 CATALOGS = "SELECT array(SELECT relname::text FROM pg_class WHERE relkind = 'r' AND relnamespace = 11 ORDER BY 1)"
-# A replication login reads only these. Authentication reads the first, and then only authentication_timeout ends a wait.
-LOGIN_CATALOGS = ("pg_authid", "pg_database", "pg_db_role_setting", "pg_auth_members")
 
 
 def titles(server: Server) -> list[str]:
@@ -94,6 +92,7 @@ def catalogs_lock(it: Installation, chosen: list[str]) -> None:
     for key, catalog in enumerate(chosen or server.sql(CATALOGS)):
         job = commit_with_lock(server, catalog, key)
         probes_abandon(server)
+        # Authentication reads this catalog, so only authentication_timeout ends that wait.
         if catalog != "pg_authid":
             until(lambda: not blocked_logins(server))
         if standby_returns(server):
@@ -102,7 +101,7 @@ def catalogs_lock(it: Installation, chosen: list[str]) -> None:
             continue
         server.stop()
         it.check(f"{catalog} blocks replication logins, and a restart reveals no commit",
-                 (catalog in LOGIN_CATALOGS, job.result(), Session(server.start("a")).send("TABLE t").outcome), (True, "disconnected", "waits"))
+                 (catalog, job.result(), Session(server.start("a")).send("TABLE t").outcome), ("pg_authid", "disconnected", "waits"))
         Standby(server, "a").acknowledge().connection.close()
         it.check(f"{catalog}: that commit is kept", key in server.rows(), True)
 

@@ -44,7 +44,7 @@ struct restart {
 			*/
 	int lowers; /* a standby needs more of a setting than is configured */
 	int stays;  /* in place, because a switchover would lose something */
-	int is_stuck; /* this node is the primary, and a commit waits there */
+	int is_locked; /* this node is the primary, but answers no query */
 	struct impact impact;
 	struct vouch_error error;
 };
@@ -154,8 +154,7 @@ static enum vouch_error_code next_find(struct restart *it)
 
 	it->next = it->primary;
 	for (uint32_t i = 0; i < count; i++) {
-		if (i == it->primary ||
-		    it->probes[it->primary].condition != VOUCH_PRESENT ||
+		if (i == it->primary || it->is_locked ||
 		    !vouch__probe_is_standby(&it->probes[i]) ||
 		    (it->next != it->primary &&
 		     vouch__probe_end(&it->probes[i]) <=
@@ -173,24 +172,10 @@ static enum vouch_error_code next_find(struct restart *it)
 					  name_of(it, it->next), &it->error);
 }
 
-/* The locks of a waiting commit can block every query of the primary. Only a
- * restart releases them without a standby. */
-static void primary_find(struct restart *it)
-{
-	const struct vouch_config *config = it->config;
-	const struct vouch_member *self =
-		vouch__config_member(config, config->node);
-	char waiter[VOUCH_TEXT_SIZE];
-
-	members_ask(&it->context, it->wait.deadline, it->probes);
-	it->primary = members_primary(config, it->probes);
-	it->is_stuck = self && vouch__pg_waiter_find(config, waiter);
-	if (it->is_stuck && it->primary == config->member_count)
-		it->primary = (uint32_t)(self - config->members);
-}
-
 static enum vouch_error_code cluster_check(struct restart *it)
 {
+	char waiter[VOUCH_TEXT_SIZE];
+
 	if (!it->context.cluster_ops)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -202,7 +187,14 @@ static enum vouch_error_code cluster_check(struct restart *it)
 		return cluster_is_silent(it->config, &it->error);
 	VOUCH_TRY(
 		cluster_is_acting(&it->context, it->wait.deadline, &it->error));
-	primary_find(it);
+	members_ask(&it->context, it->wait.deadline, it->probes);
+	it->primary = members_primary(it->config, it->probes);
+	/* Without a standby, only a restart frees a waiting commit's locks. */
+	it->is_locked = it->primary == it->config->member_count &&
+			vouch__pg_waiter_find(it->config, waiter);
+	for (uint32_t i = 0; it->is_locked && i < it->config->member_count; i++)
+		if (strcmp(name_of(it, i), it->config->node) == 0)
+			it->primary = i;
 	if (it->primary == it->config->member_count)
 		return vouch__error_set(
 			&it->error, VOUCH_E_STATE,
@@ -319,7 +311,7 @@ static enum vouch_error_code prepare(void *state)
 	struct restart *it = state;
 
 	/* No inventory is possible, and a restart in place destroys nothing. */
-	if (it->probes[it->primary].condition != VOUCH_PRESENT)
+	if (it->is_locked)
 		return VOUCH_OK;
 	impact_begin_running(&it->impact, it->config);
 	in_place_prefer(it);
@@ -538,10 +530,9 @@ static enum vouch_error_code answer_await(struct restart *it, uint32_t i,
 		code = it->context.engine->run_observe(
 			it->config, &it->config->members[i], it->wait.deadline,
 			run, &it->error);
-	while (code != VOUCH_OK && !it->is_stuck &&
+	while (code != VOUCH_OK && !it->is_locked &&
 	       vouch__wait(patience, VOUCH_POLL_MS));
-	/* A server that is locked responds only after the restart. */
-	return it->is_stuck && i == it->primary ? VOUCH_OK : code;
+	return it->is_locked && i == it->primary ? VOUCH_OK : code;
 }
 
 static enum vouch_error_code server_restart(struct restart *it, uint32_t i)

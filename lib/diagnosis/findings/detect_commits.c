@@ -11,7 +11,8 @@ int detect_blocked_commits(struct detection *it)
 int detect_locked_out(struct detection *it)
 {
 	if (it->facts->locker[0] != '\0')
-		say(it, "commits are blocked, and a lock blocks vouch's queries");
+		say(it,
+		    "commits are blocked, and a lock blocks vouch's queries");
 	return it->facts->locker[0] != '\0';
 }
 

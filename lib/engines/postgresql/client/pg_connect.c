@@ -169,11 +169,9 @@ static int has_login_triggers(const struct vouch_config *config)
 	return vouch__pg_major_is_at_least(config, 17);
 }
 
-static const char *own_options(const struct vouch_config *config)
-{
-	return has_login_triggers(config) ? SESSION SUPERUSER SUPERUSER_17 :
-					    SESSION SUPERUSER;
-}
+#define OWN_OPTIONS(config, first)                                             \
+	(has_login_triggers(config) ? first SESSION SUPERUSER SUPERUSER_17     \
+				    : first SESSION SUPERUSER)
 
 /* With the server module, nobody can free the connections of waiting commits.
  * A WAL sender needs none of max_connections, and runs SQL too. */
@@ -187,10 +185,7 @@ sender_connect(const struct vouch_config *config, struct pairs pairs,
 		return VOUCH_E_ENGINE;
 	/* The last value of a key counts. */
 	pair_add(&pairs, "replication", "database");
-	pair_add(&pairs, "options",
-		 has_login_triggers(config)
-			 ? VOUCH_PG_IN_SENDER SESSION SUPERUSER SUPERUSER_17
-			 : VOUCH_PG_IN_SENDER SESSION SUPERUSER);
+	pair_add(&pairs, "options", OWN_OPTIONS(config, VOUCH_PG_IN_SENDER));
 	return connect_to(&pairs, patience, connection, &refusal,
 			  VOUCH_IGNORED);
 }
@@ -228,7 +223,7 @@ connect_local(const struct vouch_config *config, const char *database,
 	pair_add(&pairs, "application_name", "vouch");
 	pair_add(&pairs, "target_session_attrs", "any");
 	pair_add(&pairs, "gssencmode", "disable");
-	pair_add(&pairs, "options", role ? SESSION : own_options(config));
+	pair_add(&pairs, "options", role ? SESSION : OWN_OPTIONS(config, ""));
 	pair_add(&pairs, "dbname", database);
 	do {
 		code = connect_to(&pairs, &patience, connection, &refusal,

@@ -87,14 +87,6 @@ static void password_hide(PGconn *connection, char *text)
 			memset(at, '*', length);
 }
 
-static const char *lock_note(const char *state, const char *message)
-{
-	return state && strcmp(state, "55P03") == 0 && message &&
-			       !strstr(message, VOUCH_LOCK_TIMEOUT)
-		       ? " (" VOUCH_LOCK_TIMEOUT ")"
-		       : "";
-}
-
 enum vouch_error_code vouch__pg_failure_read(PGconn *connection, char *state,
 					     struct vouch_error *error)
 {
@@ -108,13 +100,14 @@ enum vouch_error_code vouch__pg_failure_read(PGconn *connection, char *state,
 	refusal_find(text, found);
 	if (state != NULL)
 		memcpy(state, found, sizeof(found));
+	if (strcmp(found, "55P03") == 0)
+		VOUCH_COPY(text, "a " VOUCH_LOCK_TIMEOUT " ended the login");
 	refusal_hide(text, found);
 	password_hide(connection, text);
 	location = strstr(text, "\nLOCATION");
 	length = location != NULL ? (int)(location - text)
 				  : (int)strcspn(text, "\n");
-	return vouch__error_set(error, VOUCH_E_ENGINE, "%.*s%s", length, text,
-				lock_note(found, text));
+	return vouch__error_set(error, VOUCH_E_ENGINE, "%.*s", length, text);
 }
 
 /* After a query has timed out, libpq only reports that it is in progress. */
@@ -170,10 +163,11 @@ static enum vouch_error_code result_check(const PGresult *result, char *state,
 	if (state != NULL && reported != NULL &&
 	    strlen(reported) < VOUCH_PG_STATE_SIZE)
 		strcpy(state, reported);
+	if (reported != NULL && strcmp(reported, "55P03") == 0)
+		message = "canceling statement due to " VOUCH_LOCK_TIMEOUT;
 	return vouch__error_set(
-		error, VOUCH_E_ENGINE, "PostgreSQL reported: %s%s",
-		message != NULL ? message : "an unexpected result",
-		lock_note(reported, message));
+		error, VOUCH_E_ENGINE, "PostgreSQL reported: %s",
+		message != NULL ? message : "an unexpected result");
 }
 
 /* Keeps the first result, and reads on to the end. Any failed result is an

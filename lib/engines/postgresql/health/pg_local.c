@@ -181,24 +181,13 @@ ask(const struct vouch_config *config, PGconn *connection, int with_health,
 			       error);
 }
 
-/* Adds a line for people; what does not fit is cut. Roles and files may have
- * any name: nothing in it may pass for a line of its own. */
-__attribute__((format(printf, 3, 4))) static void add(char *text, size_t size,
-						      const char *format, ...)
+/* Roles and files may have any name. None may pass for a line of its own. */
+static void add(char text[], size_t size, const char *label, const char *names)
 {
-	size_t at = strlen(text);
-	va_list values;
-
-	if (at > 0 && at + 2 < size) {
-		memcpy(text + at, "; ", 3);
-		at += 2;
-	}
-	va_start(values, format);
-	(void)vsnprintf(text + at, size - at, format, values);
-	va_end(values);
-	for (; text[at] != '\0'; at++)
-		if ((unsigned char)text[at] < 0x20 || text[at] == 0x7f)
-			text[at] = ' ';
+	vouch__append(text, size, "; ", "%s%s", label, names);
+	for (; *text != '\0'; text++)
+		if ((unsigned char)*text < 0x20 || *text == 0x7f)
+			*text = ' ';
 }
 
 /* A setting of a role or a database hides the server's own value from this
@@ -242,7 +231,7 @@ static void hidden_judge(const struct vouch_config *config, const char *hidden,
 			      : VOUCH_UNKNOWN;
 
 	if (stands != VOUCH_YES) {
-		add(local->unpinned, sizeof(local->unpinned), "%s", name);
+		add(local->unpinned, sizeof(local->unpinned), "", name);
 		if (local->pinned == VOUCH_YES)
 			local->pinned = stands;
 		/* Only one that the contract is made of can be set so. */
@@ -271,7 +260,7 @@ static void pins_judge(const struct vouch_config *config,
 	    !vouch__pg_cluster_name_is(&name, config->name, config->node)) {
 		stands = 0;
 		add(local->unpinned, sizeof(local->unpinned),
-		    "cluster_name does not identify this node");
+		    "cluster_name does not identify this node", "");
 	} else if (vouch__pg_value_answer(result, 0, NAME_PINNED) ==
 		   VOUCH_YES) {
 		strcpy(local->incarnation, name.incarnation);
@@ -310,12 +299,12 @@ static int health_read(const PGresult *result, struct vouch_local *local)
 	if (!PQgetisnull(result, 0, ATTEMPTED))
 		add(local->remarks, sizeof(local->remarks),
 		    "ignored, because the server's command line takes "
-		    "precedence: %s",
+		    "precedence: ",
 		    PQgetvalue(result, 0, ATTEMPTED));
 	if (!PQgetisnull(result, 0, WEAKENED))
 		add(local->remarks, sizeof(local->remarks),
 		    "commits can be lost in a failover because of a weaker "
-		    "synchronous_commit: %s",
+		    "synchronous_commit: ",
 		    PQgetvalue(result, 0, WEAKENED));
 	return vouch__pg_value_u32(result, 0, WAITING, &local->waiting) &&
 	       vouch__pg_value_text(result, 0, WAITING_SINCE,
@@ -383,11 +372,6 @@ static const char epoch_sql[] =
 	"   ORDER BY node, serial DESC) a), e.incarnation"
 	" FROM vouch.epoch e ORDER BY e.epoch DESC LIMIT 1";
 
-static void damage_set(struct vouch_local *local, const char *text)
-{
-	VOUCH_PRINT(local->damage, "%s", text);
-}
-
 /* Only a server that does not answer in time is an error. */
 static enum vouch_error_code epoch_read(PGconn *connection,
 					struct vouch_deadline deadline,
@@ -403,20 +387,22 @@ static enum vouch_error_code epoch_read(PGconn *connection,
 	if (code != VOUCH_OK && state[0] == '\0')
 		return code;
 	if (strcmp(state, "55P03") == 0)
-		damage_set(local, "another session has locked the tables");
+		VOUCH_COPY(local->damage,
+			   "another session has locked the tables");
 	else if (code != VOUCH_OK)
-		damage_set(local, "the table definitions have changed");
+		VOUCH_COPY(local->damage, "the table definitions have changed");
 	else if (PQntuples(result) == 0)
-		damage_set(local, "the table epoch is empty");
+		VOUCH_COPY(local->damage, "the table epoch is empty");
 	else if (!vouch__pg_value_u64(result, 0, 0, &local->epoch) ||
 		 !vouch__pg_value_u32(result, 0, 1, &local->epoch_timeline) ||
 		 !vouch__pg_value_text(result, 0, 2, local->epoch_holder,
 				       sizeof(local->epoch_holder)) ||
 		 !vouch__pg_value_text(result, 0, 5, local->epoch_incarnation,
 				       sizeof(local->epoch_incarnation)))
-		damage_set(local, "the newest epoch record is invalid");
+		VOUCH_COPY(local->damage, "the newest epoch record is invalid");
 	else if (vouch__pg_value_answer(result, 0, 3) != VOUCH_YES)
-		damage_set(local, "the newest epoch record is incomplete");
+		VOUCH_COPY(local->damage,
+			   "the newest epoch record is incomplete");
 	if (code == VOUCH_OK && PQntuples(result) > 0)
 		admissions_read(PQgetvalue(result, 0, 4), local);
 	return VOUCH_OK;
@@ -435,16 +421,16 @@ records_query(const struct vouch_config *config, PGconn *connection,
 	(void)vouch__pg_value_u32(answer, 0, OWN_TABLES, &tables);
 	local->lacks_database = strcmp(PQdb(connection), config->database) != 0;
 	if (local->lacks_database)
-		damage_set(local, "the database is missing or does not allow "
-				  "connections");
+		VOUCH_COPY(local->damage, "the database is missing or does "
+					  "not allow connections");
 	else if (tables != OWN_TABLE_COUNT)
-		damage_set(local, "tables are missing");
+		VOUCH_COPY(local->damage, "tables are missing");
 	else
 		VOUCH_TRY(epoch_read(connection, deadline, local, error));
 	if (local->damage[0] == '\0' &&
 	    vouch__pg_value_answer(answer, 0, OTHERS_READ) != VOUCH_YES)
-		damage_set(local, "the other nodes lack the privileges to read "
-				  "the tables");
+		VOUCH_COPY(local->damage, "the other nodes lack the privileges "
+					  "to read the tables");
 	return VOUCH_OK;
 }
 

@@ -27,26 +27,6 @@ static uint64_t number_ask(const struct vouch_config *config,
 	return number;
 }
 
-/* Nobody else's table of that name is read. */
-static enum vouch_error_code table_check(PGconn *connection,
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
-{
-	VOUCH_PG_RESULT(result);
-	uint64_t count = 0;
-
-	VOUCH_TRY(vouch__pg_select(
-		connection,
-		"SELECT count(*) FROM pg_class c, pg_namespace n"
-		" WHERE " VOUCH_PG_IS_OWN_TABLE " AND c.relname = 'epoch'",
-		deadline, &result, error));
-	if (!vouch__pg_value_u64(result, 0, 0, &count) || count != 1)
-		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
-					"the database has no record of any "
-					"promotion");
-	return VOUCH_OK;
-}
-
 static int row_read(const PGresult *result, int row,
 		    struct vouch_promoted *promoted)
 {
@@ -74,6 +54,9 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 			     struct vouch_promoted *promoted, uint32_t *count,
 			     struct vouch_error *error)
 {
+	static const char is_own_sql[] =
+		"SELECT count(*) = 1 FROM pg_class c, pg_namespace n"
+		" WHERE " VOUCH_PG_IS_OWN_TABLE " AND c.relname = 'epoch'";
 	const uint32_t room = *count;
 	VOUCH_PG_POOLED(connection, config, NULL);
 	VOUCH_PG_RESULT(result);
@@ -81,7 +64,11 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 	*count = 0;
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));
-	VOUCH_TRY(table_check(connection, deadline, error));
+	/* Nobody else's table of that name is read. */
+	if (vouch__pg_select_answer(connection, is_own_sql, deadline, error) !=
+	    VOUCH_YES)
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"could not read the promotions");
 	VOUCH_TRY(vouch__pg_select(
 		connection,
 		"SELECT epoch, holder, request_id,"

@@ -35,7 +35,6 @@ struct child {
 	int is_waiting, is_extension;
 	unsigned long long ticks; /* of CPU time */
 	char title[TITLE_SIZE];
-	size_t name; /* where the title continues after cluster_name */
 };
 
 struct census {
@@ -58,7 +57,6 @@ static void title_parse(struct child *child)
 	cluster_end = strstr(name, ": ");
 	if (cluster_end)
 		name = cluster_end + 2;
-	child->name = (size_t)(name - child->title);
 	has_client = strpbrk(name, "[(") != NULL;
 	child->is_waiting = strstr(name, " waiting for ") != NULL;
 	child->is_extension =
@@ -180,34 +178,33 @@ int vouch__pg_waiters_suspend(pid_t postmaster, struct vouch_deadline deadline)
 	return count;
 }
 
-/* The server module adds the catalog to the title. */
+/* The server module adds the catalog to the title. A standby's startup process
+ * is "waiting for" a WAL file. */
 int vouch__pg_waiter_find(const struct vouch_config *config,
 			  char text[VOUCH_TEXT_SIZE])
 {
 	FILE *list = children_open(vouch__pg_pid_written(config));
-	struct vouch_pg_control control;
 	struct child child, best = { 0 };
+	const char *name;
 	int best_rank = -1;
 
 	while (child_next(list, &child)) {
-		const int rank =
-			2 * (strstr(child.title, " locking ") != NULL) +
-			(strstr(child.title + child.name, config->database) != NULL);
+		const char *rest = child.title + strlen("postgres:");
+		const int rank = 2 * !!strstr(rest, " locking ") +
+				 !!strstr(rest, config->database);
 
-		if (child.is_waiting && rank > best_rank) {
+		if (child.is_waiting && rank > best_rank &&
+		    !strstr(child.title, ": startup ")) {
 			best = child;
 			best_rank = rank;
 		}
 	}
-	if (best_rank < 0 ||
-	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    control.state != VOUCH_PG_IN_PRODUCTION ||
-	    !keeps_waiting(&best, vouch__deadline_in(STUCK_MS)))
+	if (!best.pid || !keeps_waiting(&best, vouch__deadline_in(STUCK_MS)))
 		return 0;
-	*strstr(best.title + best.name, " waiting for ") = '\0';
+	*strstr(best.title, " waiting for ") = '\0';
+	name = strstr(best.title + strlen("postgres:"), ": ");
 	(void)snprintf(text, VOUCH_TEXT_SIZE, "process %d (%.150s)", best.pid,
-		       best.title + best.name);
+		       name ? name + 2 : best.title);
 	return 1;
 }
 
