@@ -3,9 +3,9 @@
 # mypy: allow-untyped-calls
 """A waiting commit locks nobody out, whatever it has locked. The only standby is off.
 
-usage: test_catalog_locks.py [maintenance] [advice] [standby]
+usage: test_catalog_locks.py [--all] [maintenance] [advice] [standby]
 
-VOUCH_CATALOGS lists the relations to lock, or is "all". That takes half an hour for each case."""
+--all locks each catalog in turn, and VOUCH_CATALOGS can list other relations."""
 import os
 import re
 import sys
@@ -103,5 +103,8 @@ def each(case: Callable[[Locked, str], None], default: str) -> Callable[[Report]
 
 
 if __name__ == "__main__":
+    if "--all" in sys.argv:
+        sys.argv.remove("--all")
+        os.environ["VOUCH_CATALOGS"] = "all"
     sys.exit(main({"maintenance": each(maintenance, "pg_proc"), "advice": each(advice, "pg_class pg_largeobject vouch.contract pg_authid"),
                    "standby": each(standby, "pg_class pg_database")}))

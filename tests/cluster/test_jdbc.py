@@ -5,11 +5,13 @@
 import contextlib
 import fcntl
 import os
+import pathlib
 import re
 import select
 import struct
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 
@@ -61,14 +63,15 @@ def silent_host(report: Report) -> None:
     fcntl.ioctl(tunnel, TUNSETIFF, struct.pack("16sH", b"wire", TUN_WITHOUT_HEADER))
     subprocess.run("ip address add 10.9.0.1/24 dev wire && ip link set wire up", shell=True, check=True)
     threading.Thread(target=link_run, args=(tunnel,), daemon=True).start()
-    with contextlib.closing(Installation(PG_BIN.rstrip("/"), os.devnull)) as it:
+    with contextlib.closing(Installation(PG_BIN.rstrip("/"), os.devnull)) as it, tempfile.TemporaryDirectory() as base:
+        os.chmod(base, 0o755)
         it.template_create()
         server = it.server()
         server.append("pg_hba.conf", "host all app 10.9.0.0/24 trust\n")
-        server.append("vouch.conf", f"name=pgsql\nmanager=none\nk=1\nmembers=n1={SILENT} n2={PRIMARY}\npgdata={server.data}\n"
-                      f"state_dir={it.directory}/state\nsocket_dir={server.data}\nbindir={it.bindir}\n")
+        pathlib.Path(base, "vouch.conf").write_text(f"name=pgsql\nmanager=none\nk=1\nmembers=n1={SILENT} n2={PRIMARY}\npgdata={server.data}\n"
+                                                    f"state_dir={base}/state\nsocket_dir={server.data}\nbindir={it.bindir}\n", "utf-8")
         server.start("", "listen_addresses=10.9.0.1")
-        url = subprocess.run([BUILD + "/vouch", f"--config={server.data}/vouch.conf", "--node=n2", "connection-string", "--driver=jdbc",
+        url = subprocess.run([BUILD + "/vouch", f"--config={base}/vouch.conf", "--node=n2", "connection-string", "--driver=jdbc",
                               "postgres", "app"], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
         seen = outcomes("/usr/share/java/postgresql.jar", url)
         report.check("with Debian 12's driver, no connection fails", re.fullmatch("S+", seen), seen)

@@ -142,8 +142,6 @@ def health_checks(it: Installation) -> None:
         clients = {statement: Session(server).send(statement) for statement in statements}
         it.check(f"while reads are held, these get an answer: {program}",
                  [statement for statement, one in clients.items() if one.outcome == "waits" or one.message], [])
-        for one in clients.values():
-            one.connection.close()
     listed.connection.close()
     for statement in ("SELECT (TABLE t)::text", "SELECT peek()", "SELECT table_to_xml('t', true, true, '')", "SELECT public.now(4711)",
                       "SELECT query_to_xml('TABLE t', true, true, '')", "TABLE public.pg_stat_replication", "TABLE pg_roles",
