@@ -8,7 +8,6 @@
 #include "module.h"
 
 #include "access/transam.h"
-#include "access/xlog.h"
 #include "utils/lsyscache.h"
 #include "utils/ps_status.h"
 

@@ -141,6 +141,8 @@ static enum vouch_error_code entry_check(struct vouch_context *context,
 	struct vouch_probe probe;
 	struct vouch_error why = { 0 };
 
+	deadline = vouch__deadline_within(deadline,
+					  context->config->probe_timeout_ms);
 	if (!member ||
 	    context->engine->refusal_observe(context->config, member,
 					     deadline) != VOUCH_REFUSAL_ENTRY ||

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file adds to a snapshot whether commits are blocked, on any node. */
 #include "diagnosis/cluster_snapshot.h"
-#include "engines/postgresql/server/waiters.h"
 
 enum { STANDS_MS = 2000, PAUSE_MS = 50 };
 
@@ -53,12 +52,6 @@ static int is_hidden(const struct look *snapshot)
 	       vouch__operations_show_primary(&node->operations);
 }
 
-static int is_by_lock(const struct vouch_error *error)
-{
-	return error->code == VOUCH_E_TIMEOUT ||
-	       strstr(error->text, VOUCH_LOCK_TIMEOUT);
-}
-
 void snapshot_commits_check(const struct vouch_engine *engine,
 			    struct vouch_deadline deadline,
 			    struct look *snapshot)
@@ -67,10 +60,6 @@ void snapshot_commits_check(const struct vouch_engine *engine,
 	const uint32_t primary = members_primary(config, snapshot->probes);
 	struct vouch_facts *facts = &snapshot->scene;
 
-	if (is_by_lock(&snapshot->unread) ||
-	    is_by_lock(&snapshot->silences[snapshot->here]))
-		/* Without a waiting commit, the text stays empty. */
-		(void)vouch__pg_waiter_find(config, facts->locker);
 	vouch__questions_begin(engine);
 	if (primary < config->member_count)
 		facts->block =

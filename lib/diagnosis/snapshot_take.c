@@ -19,6 +19,7 @@
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/server/waiters.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
@@ -559,7 +560,13 @@ static void hooks_read(struct vouch_context *context, struct look *snapshot)
 				  (uint64_t)time(NULL));
 }
 
-enum { CAUSE_MS = 1000 };
+enum { CAUSE_MS = 1000, LOGIN_MS = 3000 };
+
+static int is_by_lock(const struct vouch_error *error)
+{
+	return error->code == VOUCH_E_TIMEOUT ||
+	       strstr(error->text, VOUCH_LOCK_TIMEOUT);
+}
 
 /* The database is read last, because its rows lag behind the other records. */
 static void cluster_query(struct vouch_context *context,
@@ -568,19 +575,27 @@ static void cluster_query(struct vouch_context *context,
 			  struct look *snapshot)
 {
 	struct vouch_error error = { 0 };
+	/* Blocked logins would use up the time of all other queries. */
+	const int is_locked =
+		wanted & SNAPSHOT_SITUATION &&
+		vouch__pg_waiter_find(config, snapshot->scene.locker) &&
+		snapshot_local_read(context,
+				    vouch__deadline_within(deadline, LOGIN_MS),
+				    snapshot, &error) != VOUCH_OK &&
+		is_by_lock(&error);
 
 	/* What cannot be read of the contract the evidence lacks, too. */
 	if (vouch__contract_load(config, &error) != VOUCH_OK)
 		snapshot->unread = error;
-	if (wanted & SNAPSHOT_SITUATION)
+	if (wanted & SNAPSHOT_SITUATION && !is_locked)
 		snapshot_evidence_collect(context, deadline, snapshot);
 	if (snapshot->when[0] == '\0') {
 		vouch__context_snapshot(context, deadline);
 		snapshot_records_read(context, deadline, snapshot);
 		vouch__context_look_end(context);
 	}
-	if (snapshot_local_read(context, deadline, snapshot, &error) !=
-		    VOUCH_OK &&
+	if ((is_locked || snapshot_local_read(context, deadline, snapshot,
+					      &error) != VOUCH_OK) &&
 	    snapshot->unread.code == VOUCH_OK)
 		snapshot->unread = error;
 	/* Only the doctor waits twice as long for a silent member. */
@@ -590,6 +605,8 @@ static void cluster_query(struct vouch_context *context,
 			      ? vouch__deadline_within(deadline, CAUSE_MS)
 			      : deadline,
 		      VOUCH_PROBE_FULLY, snapshot);
+	if (!is_locked && !is_by_lock(&snapshot->silences[snapshot->here]))
+		snapshot->scene.locker[0] = '\0';
 	records_compare(snapshot);
 	if (snapshot->local.state == VOUCH_RUN_STANDBY)
 		/* An unknown delay is not reported. */
@@ -605,7 +622,7 @@ static void cluster_query(struct vouch_context *context,
 	}
 	if (wanted & SNAPSHOT_FITNESS)
 		snapshot_fitness_check(context, deadline, snapshot);
-	if (wanted & SNAPSHOT_WRITERS)
+	if (wanted & SNAPSHOT_WRITERS && !is_locked)
 		writers_query(context, deadline, wanted, snapshot);
 }
 

@@ -20,6 +20,7 @@
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
+#include "engines/postgresql/server/waiters.h"
 #include "engines/postgresql/wal/wal.h"
 
 struct vouch_engine_admin {
@@ -43,6 +44,7 @@ struct vouch_engine_admin {
 	/* Creates what member_reload needs. Returns true if it was missing. */
 	__typeof__(vouch__pg_reload_prepare) *reload_prepare;
 	__typeof__(vouch__pg_lockout_check) *lockout_check;
+	__typeof__(vouch__pg_waiter_find) *waiter_find;
 	__typeof__(vouch__pg_member_reload) *member_reload;
 
 	/* --- what a plan must name ---------------------------------------- */

@@ -3,7 +3,7 @@
 # mypy: allow-untyped-calls
 """A waiting commit locks nobody out, whatever it has locked. The only standby is off.
 
-usage: test_catalog_locks.py [--all] [maintenance] [advice] [standby]
+usage: test_catalog_locks.py [--all] [maintenance] [advice] [standby] [link]
 
 --all locks each catalog in turn, and VOUCH_CATALOGS can list other relations."""
 import os
@@ -18,6 +18,7 @@ from labtest import PG_BIN, Report, lab, main  # noqa: E402
 from policies import Pair  # noqa: E402
 
 PSQL = "runuser -u postgres -- %spsql -XAtq" % PG_BIN
+STARTED = "select pg_postmaster_start_time()"
 CATALOGS = "select relname from pg_class where relkind = 'r' and relnamespace = 11 order by 1"
 
 
@@ -58,12 +59,12 @@ class Locked:
 
 
 def maintenance(one: Locked, relation: str) -> None:
-    started = one.it.sql(one.node, "select pg_postmaster_start_time()")
+    started = one.it.sql(one.node, STARTED)
     done = one.it.on(one.node, "sh", "-c", "%s -c 'vacuum full %s'" % (PSQL, relation), check=False)
     one.report.check(relation + ": VACUUM FULL fails, and names the cause", "exclusive lock on " + relation in done.stderr, done)
     one.it.contract_set(one.node, "--k=0")
     one.report.check(relation + ": commits go on without a restart",
-                     one.commits_go_on() and one.it.sql(one.node, "select pg_postmaster_start_time()") == started)
+                     one.commits_go_on() and one.it.sql(one.node, STARTED) == started)
 
 
 def advice(one: Locked, relation: str) -> None:
@@ -81,11 +82,24 @@ def advice(one: Locked, relation: str) -> None:
 
 
 def standby(one: Locked, relation: str) -> None:
+    """A restarted standby compares its WAL by SQL, so it needs the restart that status advises."""
     one.commit(relation)
     one.ban("--clear")
-    if relation == "pg_authid":  # That lock blocks replication logins too.
+    one.pair.until("the standby runs", lambda: one.it.runs(one.standby))
+    if "vouch restart" in one.pair.status(one.node):
         one.it.on(one.node, "vouch", "--yes", "restart", one.node, timeout=300)
-    one.report.check(relation + ": the standby's return lets commits go on", one.commits_go_on())
+    one.report.check(relation + ": with the standby back, commits go on", one.commits_go_on())
+
+
+def link(one: Locked, relation: str) -> None:
+    started = one.it.sql(one.node, STARTED)
+    one.it.block(one.standby, one.node)
+    one.it.sql(one.node, "select pg_terminate_backend(pid, 60000) from pg_stat_replication")
+    one.it.on(one.standby, "pkill", "-f", "^postgres: .*walreceiver", check=False)
+    one.commit(relation)
+    one.it.unblock(one.standby)
+    one.report.check(relation + ": the standby's reconnection lets commits go on, without a restart unless its login is blocked",
+                     one.commits_go_on() and (relation == "pg_authid" or one.it.sql(one.node, STARTED) == started))
 
 
 def each(case: Callable[[Locked, str], None], default: str) -> Callable[[Report], None]:
@@ -95,7 +109,8 @@ def each(case: Callable[[Locked, str], None], default: str) -> Callable[[Report]
             chosen = os.environ.get("VOUCH_CATALOGS", default)
             for relation in (it.sql(one.node, CATALOGS) if chosen == "all" else chosen).split():
                 began = time.monotonic()
-                one.standby_stop()
+                if case is not link:
+                    one.standby_stop()
                 case(one, relation)
                 one.restore()
                 print("# %s took %.0f s" % (relation, time.monotonic() - began), flush=True)
@@ -106,5 +121,5 @@ if __name__ == "__main__":
     if "--all" in sys.argv:
         sys.argv.remove("--all")
         os.environ["VOUCH_CATALOGS"] = "all"
-    sys.exit(main({"maintenance": each(maintenance, "pg_proc"), "advice": each(advice, "pg_class pg_largeobject vouch.contract pg_authid"),
-                   "standby": each(standby, "pg_class pg_database")}))
+    sys.exit(main({"maintenance": each(maintenance, "pg_proc"), "advice": each(advice, "pg_authid pg_class pg_largeobject vouch.contract"),
+                   "standby": each(standby, "pg_class pg_largeobject"), "link": each(link, "pg_class")}))

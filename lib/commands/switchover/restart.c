@@ -18,7 +18,7 @@
 #include "commands/members.h"
 #include "commands/progress_wait.h"
 #include "commands/steps.h"
-#include "engines/postgresql/server/waiters.h"
+#include "engines/engine_admin.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
 #include "records/peers/peer_positions.h"
@@ -190,8 +190,9 @@ static enum vouch_error_code cluster_check(struct restart *it)
 	members_ask(&it->context, it->wait.deadline, it->probes);
 	it->primary = members_primary(it->config, it->probes);
 	/* Without a standby, only a restart frees a waiting commit's locks. */
-	it->is_locked = it->primary == it->config->member_count &&
-			vouch__pg_waiter_find(it->config, waiter);
+	it->is_locked =
+		it->primary == it->config->member_count &&
+		vouch__admin_of(it->config)->waiter_find(it->config, waiter);
 	for (uint32_t i = 0; it->is_locked && i < it->config->member_count; i++)
 		if (strcmp(name_of(it, i), it->config->node) == 0)
 			it->primary = i;

@@ -219,12 +219,11 @@ ROW(detect_raised_settings, NEXT_START, CHECK("settings", "P6-S3"), NOTICE)
 ROW(detect_few_senders, ONCE, CHECK("settings", "P6-S1"))
 ROW(detect_delayed_standby, ONCE, CHECK("settings", "P6-S3"), NOTICE)
 ROW(detect_locked_out, ONCE, CHECK("commits", "P6-S1"),
-    FIRST_LINE(87, "commits-hang"),
+    FIRST_LINE(15, "commits-hang"),
     .says = { "@h is the primary, but commits are blocked, and a lock blocks "
 	      "vouch's queries.",
 	      "A commit keeps its locks while it waits for a standby: @Y.",
-	      "Unless a standby returns, release the locks before you lower k. "
-	      "On @h, run:" },
+	      "To release them, run on @h:" },
     .command = "vouch restart @h", .on = 'h',
     .from = "primary: waiting commits")
 ROW(detect_waiting_commits, ONCE, CHECK("commits", "P6-S1"),

@@ -216,6 +216,9 @@ enum vouch_error_code vouch__pg_ask_member(const struct vouch_config *config,
 	const struct vouch_pg_patience patience = { deadline, deadline };
 	int is_taken;
 
+	if (!member)
+		return vouch__pg_ask_local(config, deadline, connection, NULL,
+					   error);
 	return reach_member(config, member, &patience, connection, &is_taken,
 			    error);
 }
@@ -229,9 +232,6 @@ enum vouch_error_code vouch__pg_ask(const struct vouch_config *config,
 {
 	VOUCH_PG_POOLED(connection, config, member);
 
-	if (!member)
-		return vouch__pg_ask_with(config, sql, NULL, 0, deadline,
-					  result, error);
 	*result = NULL;
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
 				       error));

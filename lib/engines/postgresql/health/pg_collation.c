@@ -65,16 +65,15 @@ enum vouch_error_code vouch__pg_text_order_observe(
 	struct vouch_deadline deadline, struct vouch_text_order *order,
 	struct vouch_error *error)
 {
-	const int is_local = strcmp(member->name, config->node) == 0;
+	const struct vouch_member *other =
+		strcmp(member->name, config->node) == 0 ? NULL : member;
 	VOUCH_PG_RESULT(result);
-	VOUCH_PG_POOLED(connection, config, is_local ? NULL : member);
+	VOUCH_PG_POOLED(connection, config, other);
 	enum vouch_error_code code;
 
 	memset(order, 0, sizeof(*order));
-	VOUCH_TRY(is_local ? vouch__pg_ask_local(config, deadline, &connection,
-						 NULL, error)
-			   : vouch__pg_ask_member(config, member, deadline,
-						  &connection, error));
+	VOUCH_TRY(vouch__pg_ask_member(config, other, deadline, &connection,
+				       error));
 	code = vouch__pg_select(connection,
 				PQserverVersion(connection) <
 						LOCALE_PROVIDER_SINCE

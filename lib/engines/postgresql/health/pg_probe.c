@@ -234,13 +234,12 @@ static enum vouch_error_code timelines_ask(const struct vouch_member *member,
 
 	VOUCH_PRINT(command, "TIMELINE_HISTORY %u", timeline);
 	code = vouch__pg_select(connection, command, deadline, &result, error);
-	if (code != VOUCH_OK)
-		return vouch__error_prefix(error, "%s", member->name);
-	if (PQntuples(result) != 1 || PQnfields(result) != 2)
+	if (code == VOUCH_OK &&
+	    (PQntuples(result) != 1 || PQnfields(result) != 2))
 		code = vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the server returned an invalid result "
 					"for TIMELINE_HISTORY");
-	else
+	else if (code == VOUCH_OK)
 		code = vouch__pg_history_parse(
 			PQgetvalue(result, 0, 1),
 			(size_t)PQgetlength(result, 0, 1), timeline, history,
@@ -338,7 +337,6 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 				      struct vouch_probe *probe,
 				      struct vouch_error *error)
 {
-	enum vouch_condition condition;
 	VOUCH_PG_POOLED(connection, config, member);
 	enum vouch_error_code code;
 
@@ -355,9 +353,7 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 		return code;
 	}
 	/* Half an answer is none, but for what kind of none it is. */
-	condition = probe->condition;
-	memset(probe, 0, sizeof(*probe));
-	probe->condition = condition;
+	*probe = (struct vouch_probe){ .condition = probe->condition };
 	return code;
 }
 

@@ -75,15 +75,11 @@ enum vouch_error_code vouch__pg_module_read(const struct vouch_config *config,
 {
 	VOUCH_PG_POOLED(connection, config, member);
 
-	if (member) {
+	if (member)
 		deadline = vouch__deadline_within(deadline,
 						  config->probe_timeout_ms);
-		VOUCH_TRY(vouch__pg_ask_member(config, member, deadline,
-					       &connection, error));
-	} else {
-		VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection,
-					      NULL, error));
-	}
+	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
+				       error));
 	return state_query(connection, deadline, module, error);
 }
 
