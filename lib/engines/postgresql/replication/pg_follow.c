@@ -261,8 +261,8 @@ enum vouch_answer vouch__pg_hears(const struct vouch_config *config,
 		return VOUCH_UNKNOWN;
 	/* A role sees its own sessions' names; all members share the role. */
 	if (vouch__pg_select(connection,
-			     "SELECT application_name FROM pg_stat_activity "
-			     "WHERE backend_type = 'walsender'",
+			     "SELECT application_name FROM pg_stat_get_activity"
+			     "(NULL) WHERE backend_type = 'walsender'",
 			     deadline, &result, error) != VOUCH_OK)
 		return VOUCH_UNKNOWN;
 	for (int i = 0; i < PQntuples(result); i++)
