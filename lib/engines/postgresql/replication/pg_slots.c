@@ -151,7 +151,7 @@ enum vouch_error_code vouch__pg_slot_ensure(const struct vouch_config *config,
 	vouch__pg_slot_name(config, config->node, slot);
 	VOUCH_PG_JOIN3(question,
 		       "SELECT wal_status IS NOT DISTINCT FROM 'lost' FROM "
-		       "pg_replication_slots WHERE slot_name = '",
+		       "pg_get_replication_slots() WHERE slot_name = '",
 		       slot, "'");
 	VOUCH_TRY(vouch__pg_select(connection, question, deadline, &result,
 				   error));
