@@ -247,6 +247,7 @@ void admin_query_entries(struct vouch_engine_admin *admin)
 	admin->timeline_epoch = timeline_epoch;
 	admin->slot_forget = slot_forget;
 	admin->access_renew = access_renew;
+	admin->waiter_find = vouch__pg_waiter_find;
 	admin->machine_observe = machine_observe;
 	admin->server_observe = server_observe;
 	admin->failover_slots_missing = failover_slots_missing;

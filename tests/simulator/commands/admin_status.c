@@ -8,6 +8,7 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/server/waiters.h"
 
 SIM_REPLACE(enum vouch_answer, vouch__pg_relays)
 (const struct vouch_config *config, const struct vouch_member *from,
@@ -53,6 +54,14 @@ SIM_REPLACE(void, vouch__pg_wraparound_observe)
 {
 	(void)config, (void)primary, (void)deadline;
 	memset(wraparound, 0, sizeof(*wraparound));
+}
+
+/* The model has no locks on catalogs. */
+SIM_REPLACE(int, vouch__pg_waiter_find)
+(const struct vouch_config *config, char text[VOUCH_TEXT_SIZE])
+{
+	(void)config, (void)text;
+	return 0;
 }
 
 SIM_REPLACE(enum vouch_error_code, vouch__pg_delay_observe)
