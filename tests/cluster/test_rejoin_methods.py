@@ -59,6 +59,25 @@ def killed(report, count):
         report.check("%d nodes: the kills have met each state" % count, seen == {"old", "incomplete", "new"}, seen)
 
 
+def edited(report):
+    """The administrator edits a file after a kill. The second run keeps the edit, or its plan says otherwise."""
+    with diverged(2) as it:
+        places = it.path("n1"), it.path("n1") + ".state"
+        for place in places:
+            subprocess.run(["cp", "-a", place, place + ".saved"], check=True)
+        for number in range(1, 20):
+            for place in places:
+                subprocess.run(["sh", "-c", 'rm -r "$0" && cp -a "$0.saved" "$0"', place], check=True)
+            rejoin(it, before=("strace", "-o/dev/null", "-etrace=syncfs", "-einject=syncfs:signal=KILL:when=%d" % number))
+            if os.path.exists(it.path("n1") + ".state/rejoin"):
+                break
+        with open(data(it) + "/pg_hba.conf", "a", encoding="utf-8") as out:
+            out.write("# edited\n")
+        code, said = rejoin(it)
+        report.check("the plan of a resumed replacement names the loss of later edits", code == 0 and "An interrupted rejoin" in said and
+                     ("are not kept" in said or "# edited" in pathlib.Path(data(it), "pg_hba.conf").read_text()), said)
+
+
 def obstacles(report):
     """Each of these would stop a re-clone after it has removed pg_control."""
     with diverged(2) as it:
@@ -148,4 +167,4 @@ def on_nodes(report):
 
 if __name__ == "__main__":
     sys.exit(main({"in-place": in_place, "killed-of-two": lambda report: killed(report, 2), "killed-of-three": lambda report: killed(report, 3),
-                   "obstacles": obstacles, "from-standby": from_standby, "on-nodes": on_nodes}))
+                   "edited": edited, "obstacles": obstacles, "from-standby": from_standby, "on-nodes": on_nodes}))

@@ -225,9 +225,7 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 	vouch__inventory_free(&it->layout);
 	/* The interrupted run has saved the layout, and named the losses. */
 	if (it->facts.cut_off != VOUCH_NO) {
-		impact_warns(&it->impact,
-			     "Files in %s that were added or edited since the "
-			     "interrupted run are not kept.",
+		impact_warns(&it->impact, REJOIN_EDITS_LOST,
 			     it->config->pgdata);
 		return VOUCH_OK;
 	}

@@ -436,6 +436,8 @@ static void plan_say(const struct rejoin_run *it, struct vouch_summary *summary)
 				   "new data directory from %s. It replaces "
 				   "what is left of the old one.",
 				   rejoin_source(it));
+		vouch__summary_say(summary, "", REJOIN_EDITS_LOST,
+				   it->config->pgdata);
 		return;
 	}
 	vouch__summary_say(summary, "", "%s becomes a standby of %s again.",

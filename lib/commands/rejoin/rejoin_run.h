@@ -13,6 +13,10 @@
 
 enum { REJOIN_QUERY_MS = 30000 };
 
+#define REJOIN_EDITS_LOST                                                      \
+	"Files in %s that were added or edited since the interrupted run are " \
+	"not kept."
+
 struct rejoin_run {
 	struct vouch_call *call;
 	struct vouch_config *config;
