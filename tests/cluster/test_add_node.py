@@ -210,5 +210,34 @@ def obstacles(report: Report) -> None:
         report.check("obstacles: n3 lets n4 connect after its return", it.becomes(lambda: admits(it, "n3", "10.86.0.14")))
 
 
+def unfinished_edit(report: Report) -> None:
+    """A change of the members reloads each server, which must not apply an edit that locks the agent out."""
+    hba = ETC + "/pg_hba.conf"
+
+    def has_line() -> bool:
+        return "10.86.0.13" in it.on("n2", "cat", hba).stdout
+
+    def agent_can_connect() -> bool:
+        return it.on("n2", "runuser", "-u", "postgres", "--", "psql", "-c", "select", check=False).returncode == 0
+
+    with fresh_lab("ae", "--frugal") as it:
+        set_up(it, 2)
+        it.on("n1", "sed", "-i", "s/^local/#edit local/", hba)
+        refused(it, report, "n1", ["member", "add", "n3"], "would lock the members out")
+        it.on("n1", "sed", "-i", "s/^#edit //", hba)
+        scripted(it, "n1", "member", "add", "n3")
+        it.wait_for("n2 has a line for n3", has_line)
+        it.on("n2", "sleep", "3")
+        loaded = it.sql("n2", "select pg_conf_load_time()")
+        it.on("n2", "sed", "-i", "s/^local/#edit local/", hba)
+        scripted(it, "n1", "member", "remove", "n3")
+        it.wait_for("n2 has removed the line for n3", lambda: not has_line())
+        it.on("n2", "sleep", "3")
+        report.check("edit: the agent does not reload files that would lock it out", agent_can_connect())
+        it.on("n2", "sed", "-i", "s/^#edit //", hba)
+        report.check("edit: the agent reloads the corrected files", it.becomes(lambda: it.sql("n2", "select pg_conf_load_time()") != loaded))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"three_to_four": three_to_four, "two_to_three": two_to_three, "obstacles": obstacles}))
+    sys.exit(main({"three_to_four": three_to_four, "two_to_three": two_to_three, "obstacles": obstacles,
+                   "unfinished_edit": unfinished_edit}))

@@ -66,6 +66,14 @@ char *vouch__pg_access_lines(const struct vouch_config *config,
 	return NULL;
 }
 
+static int locks_out(const struct vouch_config *config,
+		     struct vouch_deadline deadline, struct vouch_error *error)
+{
+	return vouch__pg_lockout_check(
+		       config, vouch__config_member(config, config->node),
+		       deadline, error) == VOUCH_E_CONFIG;
+}
+
 enum vouch_error_code vouch__pg_access_renew(const struct vouch_config *config,
 					     struct vouch_deadline deadline,
 					     struct vouch_error *error)
@@ -83,11 +91,15 @@ enum vouch_error_code vouch__pg_access_renew(const struct vouch_config *config,
 	/* The lines would lock out members without a password. */
 	if (config->passfile[0] == '\0' || !seen->has_scram ||
 	    (!vouch__block_is_there(seen->hba_file, NULL) &&
-	     vouch__pg_lockout_check(config,
-				     vouch__config_member(config, config->node),
-				     deadline, error) != VOUCH_E_CONFIG))
+	     !locks_out(config, deadline, error)))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__block_write(seen->hba_file, lines, 1, error));
+	/* A reload would also apply an administrator's unfinished edit. */
+	if (locks_out(config, deadline, error))
+		return vouch__error_prefix(error,
+					   "the new member list is not in "
+					   "force, because a reload would lock "
+					   "the members out");
 	return vouch__pg_plain_reload(config, deadline, error);
 }
 
