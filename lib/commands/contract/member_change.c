@@ -552,6 +552,10 @@ static enum vouch_error_code cluster_check(struct change *it)
 static enum vouch_error_code invitation_check(struct change *it)
 {
 	VOUCH_TRY(token_issue(it, 1));
+	/* Each member will reload. A listed newcomer may lack its line. */
+	if (!it->is_listed)
+		VOUCH_TRY(
+			lockout_refuse(it->call, it->config, NULL, &it->error));
 	it->deadline = vouch__deadline_in(QUERY_MS);
 	VOUCH_TRY(newcomer_check(it));
 	VOUCH_TRY(list_check(it));
