@@ -240,6 +240,15 @@ static void former_add(const struct vouch_config *config,
 	}
 }
 
+static size_t entries_count(const char *list)
+{
+	size_t count = 0;
+
+	for (; (list = strchr(list, '=')) != NULL; list++)
+		count++;
+	return count;
+}
+
 static void note(const struct vouch_config *config, const struct noted *noted)
 {
 	struct noted now = { "", "", 0 };
@@ -255,9 +264,10 @@ static void note(const struct vouch_config *config, const struct noted *noted)
 	if (strcmp(now.present, noted->present) == 0 &&
 	    strcmp(now.former, noted->former) == 0)
 		return;
-	now.is_new =
-		noted->is_new || (noted->present[0] != '\0' &&
-				  strcmp(now.present, noted->present) != 0);
+	/* A member with a new address may still connect from the old one. */
+	now.is_new = noted->is_new || (noted->present[0] != '\0' &&
+				       entries_count(now.present) !=
+					       entries_count(noted->present));
 	/* A list that cannot be written now is written by the next action. */
 	(void)!vouch__state_store(config, VOUCH_FILE_MEMBERS, &shape, &now,
 				  VOUCH_IGNORED);

@@ -22,7 +22,7 @@ void vouch__member_text(const struct vouch_member *member,
  * still names. The agent calls this as the database's user. An unreadable
  * record adds no member; the contract is then reported as invalid. */
 void vouch__members_settle(struct vouch_config *config);
-/* Renews vouch's lines in pg_hba.conf, once after each change of the list. */
+/* Renews vouch's lines in pg_hba.conf, once after an addition or removal. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__members_admit(const struct vouch_config *config,
 		     struct vouch_deadline deadline, struct vouch_error *error);

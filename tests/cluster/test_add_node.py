@@ -129,6 +129,9 @@ def fail_over_and_remove(report: Report, it: Lab) -> None:
                  primary == "n4" and it.becomes(lambda: synchronous(it, primary) == "2"), primary)
     done = fed(it, primary, "member", "remove", primary, "--yes")
     report.check("remove: the primary is refused", done.returncode != 0 and "switchover" in done.stderr, done.stderr)
+    it.on(primary, "vouch", "member", "move", "n1=10.86.0.21")
+    report.check("move: the old address stays in pg_hba.conf, and no renewal is due",
+                 '"new"' not in it.on(primary, "cat", "/var/lib/vouch/pgsql/members").stdout and admits(it, primary, "10.86.0.11"))
     done = fed(it, primary, "member", "remove", "n1", "--yes")
     report.check("remove: one command removes the dead node, and names the lower k", done.returncode == 0 and
                  "With k=1" in done.stdout + done.stderr and contract(it, primary).startswith("ANY 1 of"), done.stdout + done.stderr)
