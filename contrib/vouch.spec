@@ -19,7 +19,7 @@
 %global module_package postgresql%{pg_major}-vouch
 %endif
 %global pg_pkglibdir %(%{pg_config} --pkglibdir 2>/dev/null || echo %{_libdir}/pgsql)
-%global has_module (%{pg_major} >= 14 && %{pg_major} <= 18)
+%global has_module (%{pg_major} >= 14 && %{pg_major} <= 19)
 %global pgxs -C module PG_CONFIG=%{pg_config} CC="%{__cc}" with_llvm=no
 
 Name: vouch

@@ -6,7 +6,7 @@
 #include "postgres.h"
 
 #include "access/xact.h"
-#include "libpq/libpq-be.h"
+#include "libpq/libpq.h"
 #include "miscadmin.h"
 #include "nodes/parsenodes.h"
 #include "nodes/plannodes.h"
@@ -20,11 +20,16 @@
 #include "utils/guc.h"
 #include "utils/wait_event.h"
 
-#if PG_VERSION_NUM < 140000 || PG_VERSION_NUM >= 190000
-#error "The server module supports PostgreSQL 14 to 18."
+#if PG_VERSION_NUM < 140000 || PG_VERSION_NUM >= 200000
+#error "The server module supports PostgreSQL 14 to 19."
 #endif
 #ifndef SYNC_STANDBY_DEFINED
 #error "The server module needs a minor release of May 2025 or later."
+#endif
+
+#if PG_VERSION_NUM >= 190000
+/* Each type of process has its own level. */
+#define log_min_messages log_min_messages[MyBackendType]
 #endif
 
 /* PostgreSQL loads all libraries into one namespace. */
@@ -37,7 +42,7 @@ struct sender {
 	pid_t pid;
 	Latch *latch;
 	uint64 serial;
-	bool may_acknowledge;
+	bool may_acknowledge, is_consumer;
 };
 
 enum primary_reads { READS_HELD, READS_RELEASED, READS_SHUT_DOWN };
@@ -63,7 +68,7 @@ extern struct shared_state *shared;
 
 /* settings.c */
 extern char *member_role;
-extern bool starts_with_held_reads, forces_synchronous_commit;
+extern bool starts_with_held_reads, forces_synchronous_commit, holds_consumers;
 void settings_define(const char *problem);
 bool is_request(const Node *statement);
 void request_run(VariableSetStmt *request);
@@ -95,10 +100,19 @@ void standby_names_set(const char *names);
 void acknowledgements_reset(bool are_required);
 
 /* sender.c */
+extern const PQcommMethods *next_methods;
 bool sender_is_streaming(void);
 void sender_attach(void);
-void senders_wake(void);
+void senders_wake(bool only_consumers);
 int senders_count_stale(void);
+
+/* consumer.c */
+bool consumer_is_protected(void);
+bool consumer_is_held(void);
+void consumer_put(char type, const char *data, size_t length);
+void consumer_continue(void);
+void consumer_reset(void);
+void consumer_snapshot_await(void);
 
 /* commit.c */
 bool finishes_prepared_transaction(const Node *statement);
@@ -119,6 +133,7 @@ bool is_wait_warning(const ErrorData *message);
 int waiting_commits_count(void);
 
 /* reads.c */
+XLogRecPtr flushed_lsn(void);
 bool reads_are_held(void);
 void reads_update(void);
 void reads_hold(void);

@@ -33,7 +33,7 @@ bool reads_are_held(void)
 	       (shared->primary_reads == READS_HELD && shared->is_synchronous);
 }
 
-static XLogRecPtr flushed_lsn(void)
+XLogRecPtr flushed_lsn(void)
 {
 #if PG_VERSION_NUM >= 150000
 	return GetFlushRecPtr(NULL);

@@ -14,6 +14,9 @@
 #include "postmaster/postmaster.h"
 #include "tcop/tcopprot.h"
 #include "utils/ps_status.h"
+#if PG_VERSION_NUM >= 190000
+#include "storage/subsystems.h"
+#endif
 
 /* PostgreSQL's own exit codes are below FIRST_CODE. */
 enum { FIRST_CODE = 16, TIMEOUT_SECONDS = 10, COMMIT_LSN = 1000 };
@@ -48,13 +51,43 @@ static bool interrupted_wait_run(volatile sig_atomic_t *interrupt)
 	return was_completed;
 }
 
+static Size expected_size(void)
+{
+	return offsetof(WalSndCtlData, walsnds) +
+	       max_wal_senders * sizeof(WalSnd);
+}
+
+#if PG_VERSION_NUM >= 190000
+/* PostgreSQL does not export the size. So it initializes a structure that is
+ * filled with ones, and must clear each sender's spinlock where we expect it.
+ */
+static bool has_expected_size(void)
+{
+	WalSndCtlData *const own = WalSndCtl;
+	const Size room = 2 * expected_size();
+	int cleared = 0;
+
+	WalSndCtl = memset(palloc(room), 0xFF, room);
+	WalSndShmemCallbacks.init_fn(NULL);
+	for (int i = 0; i < max_wal_senders; i++)
+		cleared += WalSndCtl->walsnds[i].mutex == 0;
+	WalSndCtl = own;
+	return cleared == max_wal_senders;
+}
+#else
+static bool has_expected_size(void)
+{
+	return WalSndShmemSize() == expected_size();
+}
+#endif
+
 static bool layout_test(void)
 {
+	if (!has_expected_size())
+		return false;
 	contract_set(true);
-	return WalSndShmemSize() == offsetof(WalSndCtlData, walsnds) +
-					    max_wal_senders * sizeof(WalSnd) &&
-	       WalSndCtl->sync_standbys_status ==
-		       (SYNC_STANDBY_INIT | SYNC_STANDBY_DEFINED);
+	return WalSndCtl->sync_standbys_status ==
+	       (SYNC_STANDBY_INIT | SYNC_STANDBY_DEFINED);
 }
 
 static bool cancel_test(void)
@@ -114,7 +147,7 @@ static void backend_imitate(void)
 	MainLWLockArray =
 		palloc0(NUM_INDIVIDUAL_LWLOCKS * sizeof(*MainLWLockArray));
 	LWLockInitialize(SyncRepLock, 0);
-	WalSndCtl = palloc0(WalSndShmemSize());
+	WalSndCtl = palloc0(expected_size());
 	for (int mode = 0; mode < NUM_SYNC_REP_WAIT_MODE; mode++)
 #if PG_VERSION_NUM >= 160000
 		dlist_init(&WalSndCtl->SyncRepQueue[mode]);

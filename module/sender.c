@@ -8,9 +8,7 @@
  */
 #include "module.h"
 
-#include "libpq/libpq.h"
-
-static const PQcommMethods *next_methods;
+const PQcommMethods *next_methods;
 static PQcommMethods methods;
 static bool is_updating;
 
@@ -34,6 +32,7 @@ static void sender_publish(uint64 serial, bool may_acknowledge)
 		.latch = MyLatch,
 		.serial = serial,
 		.may_acknowledge = may_acknowledge,
+		.is_consumer = consumer_is_protected(),
 	};
 	LWLockRelease(shared->lock);
 }
@@ -65,13 +64,49 @@ static int on_flush(void)
 {
 	if (can_update() && MyWalSnd->state == WALSNDSTATE_CATCHUP)
 		sender_update();
+	if (!sender_is_streaming())
+		consumer_reset();
 	return next_methods->flush();
+}
+
+static int on_flush_if_writable(void)
+{
+	if (consumer_is_held())
+		consumer_continue();
+	return next_methods->flush_if_writable();
+}
+
+/* Only the creation of a slot returns a row while it has a logical slot. */
+static int on_message(char type, const char *data, size_t length)
+{
+	if (type == 'T' && consumer_is_protected())
+		consumer_snapshot_await();
+	return next_methods->putmessage(type, data, length);
+}
+
+static void on_stream_message(char type, const char *data, size_t length)
+{
+	if (consumer_is_protected())
+		consumer_put(type, data, length);
+	else
+		next_methods->putmessage_noblock(type, data, length);
+}
+
+/* The sender that advances the position reads it correctly without the lock. */
+static void acknowledgement_announce(void)
+{
+	static XLogRecPtr announced;
+
+	if (announced == WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH])
+		return;
+	announced = WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH];
+	senders_wake(true);
 }
 
 static bool on_output_check(void)
 {
 	if (!can_update())
-		return next_methods->is_send_pending();
+		return consumer_is_held() || next_methods->is_send_pending();
 	if (pg_atomic_read_u64(&shared->serial) != adopted_serial)
 		sender_update();
 	/* On PostgreSQL 14, only the first RecoveryInProgress() after a
@@ -82,7 +117,9 @@ static bool on_output_check(void)
 		SyncRepReleaseWaiters();
 		reads_update();
 	}
-	return next_methods->is_send_pending();
+	if (holds_consumers && MyWalSnd->sync_standby_priority > 0)
+		acknowledgement_announce();
+	return consumer_is_held() || next_methods->is_send_pending();
 }
 
 void sender_attach(void)
@@ -91,15 +128,21 @@ void sender_attach(void)
 	methods = *PqCommMethods;
 	methods.flush = on_flush;
 	methods.is_send_pending = on_output_check;
+	if (holds_consumers) {
+		methods.flush_if_writable = on_flush_if_writable;
+		methods.putmessage = on_message;
+		methods.putmessage_noblock = on_stream_message;
+	}
 	PqCommMethods = &methods;
 }
 
 /* The latch of a sender that has exited is still valid. */
-void senders_wake(void)
+void senders_wake(bool only_consumers)
 {
 	LWLockAcquire(shared->lock, LW_SHARED);
 	for (int i = 0; i < max_wal_senders; i++)
-		if (shared->senders[i].latch)
+		if (shared->senders[i].latch &&
+		    (shared->senders[i].is_consumer || !only_consumers))
 			SetLatch(shared->senders[i].latch);
 	LWLockRelease(shared->lock);
 }

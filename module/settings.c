@@ -10,7 +10,7 @@
 #define READS_REQUEST "vouch.reads"
 
 char *member_role;
-bool starts_with_held_reads, forces_synchronous_commit;
+bool starts_with_held_reads, forces_synchronous_commit, holds_consumers;
 
 static const char *load_problem = "the server has not started";
 
@@ -45,6 +45,7 @@ static void active_state_append(StringInfo json)
 		      pg_atomic_read_u64(&shared->asynchronous_commits));
 	flag_append(json, "forces_synchronous_commit",
 		    forces_synchronous_commit);
+	flag_append(json, "holds_consumers", holds_consumers);
 	flag_append(json, "holds_reads", reads_are_held());
 }
 
@@ -83,6 +84,9 @@ void settings_define(const char *problem)
 				 "Makes asynchronous writers wait.", NULL,
 				 &forces_synchronous_commit, false,
 				 PGC_POSTMASTER, 0, NULL, NULL, NULL);
+	DefineCustomBoolVariable(
+		"vouch.hold_consumers", "Makes logical WAL senders wait.", NULL,
+		&holds_consumers, false, PGC_POSTMASTER, 0, NULL, NULL, NULL);
 	DefineCustomStringVariable(
 		"vouch.state", "Shows the state of the server module.", NULL,
 		&unused[0], "", PGC_USERSET, hidden, NULL, NULL, state_show);
@@ -131,7 +135,7 @@ static void contract_request_run(const char *text)
 			errmsg("the server has restarted since the contract "
 			       "change began"));
 	contract_replace(serial, text);
-	senders_wake();
+	senders_wake(false);
 	reads_update();
 }
 

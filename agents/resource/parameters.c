@@ -45,10 +45,11 @@ static const struct at_reload {
 	{ "clone_command", 0, NULL },
 	{ "clone_from", 0, NULL },
 	{ "clone_max_rate", 0, NULL },
-	/* These two wait for the next start, which `vouch restart` gives to one
-	 * server at a time. */
+	/* These three wait for the next start, which `vouch restart` gives to
+	 * one server at a time. */
 	{ "server_module", 0, NULL },
 	{ "asynchronous_writers", 0, NULL },
+	{ "logical_consumers", 0, NULL },
 	{ "probe_timeout", 0, NULL },
 	{ "database", 1, NULL },
 	{ "repl_user", 1, NULL },

@@ -92,6 +92,7 @@ static const struct key {
 	{ "server_module", SWITCH(loads_module, "off", "on") },
 	{ "asynchronous_writers",
 	  SWITCH(forces_synchronous_commit, "allow", "wait") },
+	{ "logical_consumers", SWITCH(holds_consumers, "allow", "wait") },
 	{ "probe_timeout", VALUE_OTHER, .parse = time_parse },
 	{ "slot_keep", VALUE_OTHER, .parse = size_parse },
 	{ "sslmode", VALUE_OTHER, .parse = sslmode_parse },

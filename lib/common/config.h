@@ -58,6 +58,7 @@ struct vouch_config {
 	int rejoins_itself;   /* rejoin=automatic */
 	int loads_module;     /* server_module=on */
 	int forces_synchronous_commit; /* asynchronous_writers=wait */
+	int holds_consumers;	       /* logical_consumers=wait */
 	int revokes_absent;	       /* absent_standby=revoke */
 	int yields_when_unreachable;   /* unreachable_primary=switchover */
 	int clones_from_standby;       /* clone_from=standby */

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import pwd
+import re
 import shutil
 import signal
 import subprocess
@@ -74,7 +75,7 @@ class Installation:
         os.chown(self.directory, OWNER.pw_uid, -1)
         self.library: str = shutil.copy(library, self.directory)
         self.sources = os.path.dirname(library) + "/source"
-        self.major = int(self.run(bindir + "/postgres", "-V").split()[2].split(".")[0])
+        self.major = int(re.findall(r"\d+", self.run(bindir + "/postgres", "-V"))[0])
         self.servers: list[Server] = []
         self.has_module, self.failed, self.label = False, 0, f"module {self.major}"
 

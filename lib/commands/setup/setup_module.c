@@ -3,19 +3,27 @@
  * joining node has it. */
 #include "commands/setup/setup_run.h"
 
+/* An adopted database keeps the behaviour that its clients know. */
+static enum vouch_error_code default_put(struct setup_run *it, const char *key,
+					 const char *value)
+{
+	if (it->epoch != 0 || vouch__parameter_get(&it->parameters, key))
+		return VOUCH_OK;
+	VOUCH_TRY(
+		vouch__parameter_put(&it->parameters, key, value, &it->error));
+	return setup_configure(it);
+}
+
 enum vouch_error_code setup_module_choose(struct setup_run *it)
 {
 	if (it->config->loads_module)
-		return vouch__pg_module_require(it->config, &it->error);
-	/* An adopted database keeps the behaviour that its clients know. */
-	if (it->epoch != 0 ||
-	    vouch__parameter_get(&it->parameters, "server_module") ||
-	    it->context.engine->module_check(it->config, setup_soon(),
-					     VOUCH_IGNORED) != VOUCH_OK)
-		return VOUCH_OK;
-	VOUCH_TRY(vouch__parameter_put(&it->parameters, "server_module", "on",
-				       &it->error));
-	return setup_configure(it);
+		VOUCH_TRY(vouch__pg_module_require(it->config, &it->error));
+	else if (it->context.engine->module_check(it->config, setup_soon(),
+						  VOUCH_IGNORED) == VOUCH_OK)
+		VOUCH_TRY(default_put(it, "server_module", "on"));
+	return it->config->loads_module
+		       ? default_put(it, "logical_consumers", "wait")
+		       : VOUCH_OK;
 }
 
 void setup_module_offer(const struct setup_run *it, FILE *out)
@@ -50,7 +58,10 @@ void setup_module_name(struct setup_run *it)
 		&it->impact, VOUCH_ITEM_SETTING, "shared_preload_libraries",
 		"Under vouch, shared_preload_libraries also loads vouch's "
 		"server module. A commit that waits for a standby can no "
-		"longer be cancelled, not even by a query timeout.");
+		"longer be cancelled, not even by a query timeout.%s",
+		it->config->holds_consumers
+			? " Logical consumers receive only replicated commits."
+			: "");
 }
 
 enum vouch_error_code join_module_check(struct setup_run *it)

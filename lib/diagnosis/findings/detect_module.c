@@ -142,9 +142,13 @@ static const char *pending_parameter(const struct look *snapshot,
 		return requested == VOUCH_YES ? "server_module=on" : NULL;
 	if (requested == VOUCH_NO)
 		return "server_module=off";
-	if (module->status != VOUCH_MODULE_ACTIVE ||
-	    !module->forces_synchronous_commit ==
-		    !snapshot->config->forces_synchronous_commit)
+	if (module->status != VOUCH_MODULE_ACTIVE)
+		return NULL;
+	if (!module->holds_consumers != !snapshot->config->holds_consumers)
+		return module->holds_consumers ? "logical_consumers=allow"
+					       : "logical_consumers=wait";
+	if (!module->forces_synchronous_commit ==
+	    !snapshot->config->forces_synchronous_commit)
 		return NULL;
 	return snapshot->config->forces_synchronous_commit
 		       ? "asynchronous_writers=wait"
@@ -194,6 +198,35 @@ int detect_held_reads(struct detection *it)
 			    ? "that node streams from a primary"
 			    : "enough standbys have those commits");
 	remark(it, text);
+	return FOUND;
+}
+
+/* synchronized_standby_slots protects only the failover slots. */
+int detect_unprotected_consumers(struct detection *it)
+{
+	const struct vouch_server *there = &it->snapshot->servers[it->primary];
+	const struct vouch_module_state *module = primary_module(it->snapshot);
+	char names[2 * VOUCH_LIST_SIZE], advice[VOUCH_TEXT_SIZE];
+
+	VOUCH_PRINT(names, "%s", there->logical_slots);
+	if (there->failover_slots[0] && !there->awaited_slots[0])
+		vouch__append(names, sizeof(names), ", ", "%s",
+			      there->failover_slots);
+	if (names[0] == '\0' || it->snapshot->config->member_count < 2 ||
+	    (module->holds_consumers && !is_asynchronous(it->snapshot)))
+		return NOT_FOUND;
+	say(it,
+	    "the consumers of these logical slots are unprotected, and can "
+	    "receive rows that a failover loses: %s",
+	    names);
+	parameter_advise(it->snapshot, "logical_consumers", "wait", advice);
+	if (module->holds_consumers)
+		fix(it, "Run: vouch contract set --k=1");
+	else
+		fix(it,
+		    "Make sure that every node has this release of vouch, and "
+		    "of an active server module. Then %s",
+		    advice);
 	return FOUND;
 }
 

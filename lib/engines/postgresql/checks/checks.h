@@ -28,6 +28,10 @@ struct vouch_server {
 	 * names of another failover manager. */
 	char inactive_slots[VOUCH_LIST_SIZE];
 	char former_slots[VOUCH_LIST_SIZE];
+	/* The slots in synchronized_standby_slots, and those of them that no
+	 * standby uses. */
+	char awaited_slots[VOUCH_LIST_SIZE];
+	char stalling_slots[VOUCH_LIST_SIZE];
 	char idle_slot[VOUCH_NAME_SIZE]; /* the first unused slot that retains
 					    WAL */
 	char archive_mode[VOUCH_NAME_SIZE];

@@ -147,6 +147,25 @@ static void inactive_slots_ask(const struct vouch_config *config,
 	list_read(result, 1, server->former_slots);
 }
 
+static void awaited_slots_ask(PGconn *connection,
+			      struct vouch_deadline deadline,
+			      struct vouch_server *server)
+{
+	static const char sql[] =
+		"SELECT string_agg(m[1], ', '), string_agg(m[1], ', ') FILTER"
+		" (WHERE active IS NOT TRUE) FROM regexp_matches(lower("
+		"current_setting('synchronized_standby_slots')), '[a-z0-9_]+', "
+		"'g') m"
+		" LEFT JOIN pg_replication_slots ON slot_name = m[1]";
+	VOUCH_PG_RESULT(result);
+
+	if (vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	list_read(result, 0, server->awaited_slots);
+	list_read(result, 1, server->stalling_slots);
+}
+
 static const char extensions_question[] =
 	"SELECT string_agg(e.name, ', ') FROM regexp_split_to_table(%s, ', ')"
 	" e(name) WHERE e.name <> '' AND NOT EXISTS"
@@ -194,6 +213,8 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 		if (server->physical_slots[0] != '\0')
 			inactive_slots_ask(config, connection, deadline,
 					   server);
+		if (server->failover_slots[0] != '\0')
+			awaited_slots_ask(connection, deadline, server);
 		extensions_ask(connection, extensions, deadline, server);
 		server->backup_tools =
 			vouch__pg_backup_tools_query(connection, deadline);

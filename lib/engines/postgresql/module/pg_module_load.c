@@ -7,6 +7,7 @@
 
 #define LIBRARIES "shared_preload_libraries"
 #define HOLD_READS "vouch.hold_reads"
+#define HOLD_CONSUMERS "vouch.hold_consumers"
 #define FORCE "vouch.force_synchronous_commit"
 #define VERSION_PREFIX "postgres (PostgreSQL) "
 
@@ -141,6 +142,9 @@ enum vouch_error_code vouch__pg_module_add(const struct vouch_config *config,
 					 config->repl_user, error));
 	VOUCH_TRY(vouch__pg_settings_add(settings, HOLD_READS,
 					 holds_reads ? "on" : "off", error));
+	if (config->holds_consumers)
+		VOUCH_TRY(vouch__pg_settings_add(settings, HOLD_CONSUMERS, "on",
+						 error));
 	return vouch__pg_settings_add(
 		settings, FORCE,
 		config->forces_synchronous_commit ? "on" : "off", error);
@@ -153,7 +157,8 @@ int vouch__pg_module_omit(struct vouch_pg_settings *settings, const char *why)
 	settings->count = 0;
 	for (size_t i = 0; i < count; i++) {
 		if (vouch__list_has(LIBRARIES " " VOUCH_PG_MEMBER_ROLE
-					      " " HOLD_READS " " FORCE,
+					      " " HOLD_READS " " FORCE
+					      " " HOLD_CONSUMERS,
 				    " ", settings->list[i].name))
 			free(settings->list[i].value);
 		else
