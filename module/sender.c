@@ -116,6 +116,9 @@ static bool on_output_check(void)
 		/* PostgreSQL ignores a reply that arrives during catch-up. */
 		SyncRepReleaseWaiters();
 		reads_update();
+		/* A release cancels this sender's wait for the next flush. */
+		if (shared->primary_reads != READS_HELD)
+			SetLatch(MyLatch);
 	}
 	if (holds_consumers && MyWalSnd->sync_standby_priority > 0)
 		acknowledgement_announce();

@@ -27,6 +27,7 @@ INSIDE = "/var/lib/postgresql/regression"  # a node's own
 PLAIN_PORT = "5433"
 ONE_TEST = re.compile(r"^\s*(?:test\s+)?([\w.-]+)\s+\.\.\. (ok|FAILED)", re.MULTILINE)
 MIRRORS = ("http://deb.debian.org/debian bookworm main", "http://deb.debian.org/debian-security bookworm-security main")
+SID = "http://deb.debian.org/debian sid main"
 KEYS = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Runner, folder, schedule, and the database that the expected output names.
 SUITES = {
@@ -47,22 +48,26 @@ def source() -> str:
     given = os.environ.get("PGSOURCE")
     if given:
         return given
-    version = step("dpkg-query", "--showformat=${Version}", "--show", "postgresql-" + MAJOR, where="/")
-    found = glob.glob("%s/postgresql-%s" % (WORK, version.partition("-")[0]))
-    if found:
-        return found[0]
+    return debian_source(MAJOR, step("dpkg-query", "--showformat=${Version}", "--show", "postgresql-" + MAJOR, where="/"))
+
+
+def debian_source(major: str, version: str = "") -> str:
+    """Without a version, the source comes from sid."""
+    tree = "%s/postgresql-%s" % (WORK, version.partition("-")[0] or major)
+    if os.path.exists(tree):
+        return tree
     os.makedirs(WORK + "/apt/lists/partial", exist_ok=True)
     with open(WORK + "/apt/sources.list", "w", encoding="utf-8") as file:
-        file.writelines("deb-src [signed-by=%s] %s\n" % (KEYS, mirror) for mirror in MIRRORS)
+        file.writelines("deb-src [signed-by=%s] %s\n" % (KEYS, mirror) for mirror in (MIRRORS if version else (SID,)))
     apt = ("apt-get", "-q", "-o", "Dir::Etc::SourceList=%s/apt/sources.list" % WORK, "-o", "Dir::Etc::SourceParts=/dev/null",
            "-o", "Dir::State::Lists=%s/apt/lists" % WORK)
     step(*apt, "update")
-    step(*apt, "source", "--download-only", "postgresql-%s=%s" % (MAJOR, version))
+    step(*apt, "source", "--download-only", "postgresql-%s%s" % (major, version and "=" + version))
     unpacked = WORK + "/unpacked"
     os.makedirs(unpacked, exist_ok=True)
-    step("tar", "-xf", glob.glob("%s/postgresql-%s_*.orig.tar.*" % (WORK, MAJOR))[0], "-C", unpacked)
-    tree = "%s/postgresql-%s" % (WORK, version.partition("-")[0])
-    os.rename(os.path.join(unpacked, os.path.basename(tree)), tree)
+    step("tar", "-xf", glob.glob("%s/postgresql-%s_%s*.orig.tar.*" % (WORK, major, version.partition("-")[0]))[0], "-C", unpacked,
+         "--strip-components=1")
+    os.rename(unpacked, tree)
     return tree
 
 

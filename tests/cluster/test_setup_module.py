@@ -56,6 +56,8 @@ def plans(it: Lab, report: Report) -> None:
 
     text = plan()
     report.check("the plan names the effect, and how to decline", CANCEL in text and "server_module=off" in text, text)
+    report.check("a new cluster protects logical consumers, unless the operator declines",
+                 "Logical consumers" in text and "Logical consumers" not in plan("logical_consumers=allow"), text)
     text = plan("server_module=off")
     report.check("the operator can decline", "module off" in text and CANCEL not in text, text)
     it.run("module", "hide", "n1")

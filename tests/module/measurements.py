@@ -55,8 +55,9 @@ def instructions(it: Installation) -> None:
     counts: dict[str, list[int]] = {name: [] for name in statements}
     for it.has_module in (False, True):
         server = it.server()
-        server.start("a", "log_connections=on", wrapper=["valgrind", "-q", "--vgdb=no", "--tool=cachegrind", "--cache-sim=no",
-                                                        f"--cachegrind-out-file={server.data}/instructions.%p"])
+        server.start("a", "log_connections=on", "vouch.hold_consumers=on",
+                     wrapper=["valgrind", "-q", "--vgdb=no", "--tool=cachegrind", "--cache-sim=no",
+                              f"--cachegrind-out-file={server.data}/instructions.%p"])
         it.differs("the measured module is active", '"active": true' in server.sql("SHOW vouch.state"), True, False)
         standby_start(it, server)
         for name, statement in statements.items():

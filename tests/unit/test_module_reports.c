@@ -112,7 +112,7 @@ static void the_doctor_recommends_the_module_and_passes(void **state)
 	assert_false(status_has("module"));
 	VOUCH_COPY(config.manager, "none");
 	assert_int_equal(doctor_outcome("set server_module=on"), DOCTOR_WELL);
-	cluster.servers[N1].release.major = 19;
+	cluster.servers[N1].release.major = 20;
 	assert_int_equal(doctor_outcome("server_module"), -1);
 }
 
@@ -199,6 +199,60 @@ static void asynchronous_commits_are_reported_until_they_wait(void **state)
 	assert_true(status_has("every commit " GUARANTEE));
 }
 
+static void an_unprotected_consumer_is_reported(void **state)
+{
+	static const char advice[] = "logical_consumers --parameter-value wait";
+	struct vouch_server *primary = &cluster.servers[N1];
+
+	(void)state;
+	primary->condition = VOUCH_PRESENT;
+	assert_int_equal(doctor_outcome(advice), -1);
+	VOUCH_COPY(primary->failover_slots, "cdc");
+	assert_int_equal(doctor_outcome(advice), DOCTOR_WELL);
+	VOUCH_COPY(primary->awaited_slots, "vouch_n2");
+	assert_int_equal(doctor_outcome(advice), -1);
+	VOUCH_COPY(primary->logical_slots, "plain");
+	assert_int_equal(doctor_outcome(advice), DOCTOR_WELL);
+
+	/* An earlier module ignores the parameter. */
+	config.holds_consumers = 1;
+	assert_int_equal(doctor_outcome(advice), DOCTOR_WELL);
+	cluster.modules[N1].holds_consumers = 1;
+	assert_int_equal(doctor_outcome(advice), -1);
+	assert_true(status_has("restart to apply logical_consumers=wait"));
+	assert_int_equal(doctor_outcome("Run: vouch contract set"), -1);
+	cluster.evidence.grant_count = 1;
+	cluster.evidence.grants[0] =
+		(struct vouch_grant){ .epoch = 1, .holder = N1 };
+	assert_int_equal(doctor_outcome("Run: vouch contract set"),
+			 DOCTOR_WELL);
+}
+
+static void a_stalled_consumer_is_reported(void **state)
+{
+	struct vouch_server *primary = &cluster.servers[N1];
+
+	(void)state;
+	primary->condition = VOUCH_PRESENT;
+	VOUCH_COPY(primary->failover_slots, "cdc");
+	assert_int_equal(doctor_outcome("synchronized_standby_slots"), -1);
+	VOUCH_COPY(primary->stalling_slots, "vouch_n2");
+	assert_int_equal(doctor_outcome("synchronized_standby_slots"),
+			 DOCTOR_BAD);
+
+	primary->stalling_slots[0] = '\0';
+	cluster.modules[N1].holds_consumers = 1;
+	cluster.evidence.nodes[N1].probe = cluster.probes[N1];
+	cluster.evidence.grant_count = 1;
+	cluster.evidence.grants[0] = (struct vouch_grant){ .epoch = 1,
+							   .holder = N1,
+							   .contract.k = 1 };
+	cluster.scene.heard[N2] = VOUCH_NO;
+	assert_int_equal(doctor_outcome("Start a standby. For"), -1);
+	cluster.scene.heard[N3] = VOUCH_NO;
+	assert_int_equal(doctor_outcome("Start a standby. For"), DOCTOR_BAD);
+}
+
 static void a_failover_has_the_former_epochs_guarantee(void **state)
 {
 	static const struct vouch_promoted rows[] = {
@@ -242,6 +296,8 @@ int main(void)
 		TEST(held_reads_are_reported),
 		TEST(a_load_balancer_avoids_held_reads),
 		TEST(asynchronous_commits_are_reported_until_they_wait),
+		TEST(an_unprotected_consumer_is_reported),
+		TEST(a_stalled_consumer_is_reported),
 		TEST(a_failover_has_the_former_epochs_guarantee),
 	};
 
