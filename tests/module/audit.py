@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The module calls only those functions of PostgreSQL whose side effects module/README.md lists."""
+"""The module uses PostgreSQL's internals only as far as module/README.md and the self-test cover them."""
 import glob
 import pathlib
 import re
@@ -16,3 +16,14 @@ def audited_functions(it: Installation) -> None:
     called = functions & set(re.findall(r" U (\w+)", it.run("nm", "--dynamic", it.library)))
     it.check("the audit finds the module's calls", "RecoveryInProgress" in called, True)
     it.check("each function that the module calls has been audited", sorted(called - audited), [])
+
+
+def changed_layout(it: Installation) -> None:
+    """The macro adds a field to WalSnd, as the headers of another minor release could."""
+    original = it.library
+    it.library = it.compile(*sorted(glob.glob(it.sources + "/*.c")), "-DreplyTime=replyTime, added")
+    try:
+        found = it.server().start("a").state()
+    finally:
+        it.library = original
+    it.check("the self-test detects another size of WalSnd", "the shared state of WAL senders" in found.get("problem", ""), True)

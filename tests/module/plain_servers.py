@@ -97,11 +97,12 @@ class Installation:
         return str(subprocess.run(words, cwd=self.directory, env={"PATH": os.environ["PATH"]}, check=check, text=True,
                                   stdout=subprocess.PIPE, **AS_OWNER).stdout)
 
-    def compile(self, source: str) -> str:
+    def compile(self, source: str, *more: str) -> str:
         """Builds a library with the same headers as the module."""
         library = f"{self.directory}/{os.path.basename(source).removesuffix('.c')}.so"
         headers = self.run(self.bindir + "/pg_config", "--includedir-server").strip()
-        subprocess.run(["cc", "-shared", "-fPIC", "-D_GNU_SOURCE", "-I", headers, "-I", self.sources, "-o", library, source], check=True)
+        subprocess.run(["cc", "-shared", "-fPIC", "-D_GNU_SOURCE", "-I", headers, "-I", self.sources, "-o", library, source, *more],
+                       check=True)
         return library
 
     def server(self, name: str = "primary") -> "Server":

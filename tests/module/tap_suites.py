@@ -26,7 +26,7 @@ OMITTED = {
     "recovery/027_stream_regress": "the case `suites` runs the regression tests with a standby",
 }
 # These files also start a server with max_wal_senders = 0.
-PARTLY_PASSIVE = {"recovery/024_archive_recovery"}
+PARTLY_PASSIVE = {"recovery/024_archive_recovery", "subscription/001_rep_changes"}
 
 
 def source(it: Installation) -> str:
