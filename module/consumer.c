@@ -16,24 +16,21 @@
 
 enum { POLL_MS = 100, STALL_MS = 1000, KEEPALIVE_SIZE = 18 };
 
-/* An acknowledged end of a WAL record. */
-static XLogRecPtr safe_lsn;
+static PQcommMethods next;
+static XLogRecPtr safe_lsn; /* an acknowledged end of a WAL record */
 static TimestampTz held_since;
 static char *held_message;
 static size_t held_length;
-static bool has_ended;
 
-bool consumer_is_protected(void)
+static bool is_logical(void)
 {
-	return holds_consumers && MyReplicationSlot &&
-	       SlotIsLogical(MyReplicationSlot);
+	return MyReplicationSlot && SlotIsLogical(MyReplicationSlot);
 }
 
 static bool is_acknowledged(XLogRecPtr lsn)
 {
 	XLogRecPtr reached;
 
-	/* A standby knows nothing about the other standbys. */
 	if (RecoveryInProgress())
 		return !shared->holds_standby_reads;
 	if (lsn <= safe_lsn || !shared->is_synchronous)
@@ -50,41 +47,31 @@ static bool is_acknowledged(XLogRecPtr lsn)
 }
 
 /* PostgreSQL publishes only where the current record begins. That record ends
- * no later than the flushed WAL, and no later than any other record after it.
- */
+ * no later than the flushed WAL, or than any record after it. */
 static bool record_is_acknowledged(void)
 {
 	static XLogRecPtr start, bound;
 
-	if (MyWalSnd->sentPtr < safe_lsn)
-		return true;
 	if (RecoveryInProgress())
 		return !shared->holds_standby_reads;
 	if (MyWalSnd->sentPtr != start) {
 		start = MyWalSnd->sentPtr;
-		bound = flushed_lsn();
+		bound = start < safe_lsn ? safe_lsn : flushed_lsn();
 	}
 	return is_acknowledged(bound) || start < safe_lsn;
 }
 
-/* A shutdown waits until the consumer has confirmed all WAL. So a sender exits
- * if the standbys have stopped acknowledging. */
-static bool is_stalled(void)
+/* A shutdown waits until the consumer has confirmed all WAL. So the sender
+ * exits if the standbys have stopped acknowledging. */
+static void acknowledgement_await(void)
 {
 	const TimestampTz now = GetCurrentTimestamp();
 
 	held_since = held_since ?: now;
-	if (!TimestampDifferenceExceeds(held_since, now, STALL_MS))
-		return false;
-	if (server_is_stopping())
+	if (TimestampDifferenceExceeds(held_since, now, STALL_MS) &&
+	    server_is_stopping())
 		ereport(FATAL, errcode(ERRCODE_ADMIN_SHUTDOWN),
 			errmsg("the database system is shutting down"));
-	return true;
-}
-
-/* The caller's loop resets the latch. */
-static void acknowledgement_await(void)
-{
 	(void)WaitLatch(MyLatch,
 			WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
 			POLL_MS, PG_WAIT_EXTENSION);
@@ -100,30 +87,35 @@ static void keepalive_put(const char *original)
 	memcpy(message, original, sizeof(message));
 	memcpy(&position, message + 1, sizeof(position));
 	if (!is_acknowledged(pg_ntoh64(position))) {
-		position = pg_hton64(Min(safe_lsn, pg_ntoh64(position)));
+		position = pg_hton64(safe_lsn);
 		memcpy(message + 1, &position, sizeof(position));
-		/* Otherwise each reply would cause the next keepalive. */
-		if (is_stalled())
-			acknowledgement_await();
+		acknowledgement_await();
 	}
-	next_methods->putmessage_noblock('d', message, sizeof(message));
+	next.putmessage_noblock('d', message, sizeof(message));
 }
 
-/* The end of the stream discards a held message, so nothing may follow it. */
-void consumer_put(char type, const char *data, size_t length)
+static void held_discard(void)
 {
-	if (type != 'd') {
-		consumer_reset();
-		has_ended = true;
-		next_methods->putmessage_noblock(type, data, length);
+	if (held_message)
+		pfree(held_message);
+	held_message = NULL;
+}
+
+/* The end of the stream discards a held message, so no data may follow it. */
+static void on_stream_message(char type, const char *data, size_t length)
+{
+	static bool has_ended;
+
+	if (type != 'd' || !is_logical()) {
+		has_ended |= is_logical();
+		held_discard();
+		next.putmessage_noblock(type, data, length);
 	} else if (has_ended) {
 		return;
 	} else if (length == KEEPALIVE_SIZE && data[0] == 'k') {
 		keepalive_put(data);
 	} else if (held_message) {
 		elog(FATAL, "the WAL sender has ignored its pending output");
-	} else if (record_is_acknowledged()) {
-		next_methods->putmessage_noblock(type, data, length);
 	} else {
 		held_message = MemoryContextAlloc(TopMemoryContext, length);
 		held_length = length;
@@ -131,41 +123,47 @@ void consumer_put(char type, const char *data, size_t length)
 	}
 }
 
-bool consumer_is_held(void)
+/* PostgreSQL flushes after each message. It would not sleep, because the socket
+ * is writable. */
+static int on_flush_if_writable(void)
 {
-	return held_message != NULL;
-}
-
-/* PostgreSQL would not sleep, because the socket is writable. */
-void consumer_continue(void)
-{
-	if (record_is_acknowledged()) {
-		next_methods->putmessage_noblock('d', held_message,
-						 held_length);
-		consumer_reset();
-	} else {
-		(void)is_stalled(); /* only a shutdown matters here */
+	if (held_message && record_is_acknowledged()) {
+		next.putmessage_noblock('d', held_message, held_length);
+		held_discard();
+	} else if (held_message) {
 		acknowledgement_await();
 	}
+	return next.flush_if_writable();
 }
 
-void consumer_reset(void)
+static bool on_output_check(void)
 {
-	if (held_message)
-		pfree(held_message);
-	held_message = NULL;
-	has_ended = false;
+	return held_message || next.is_send_pending();
 }
 
-/* The snapshot of a new slot comes from the WAL, so it shows waiting commits.
- * A subscription's initial copy uses that snapshot. */
-void consumer_snapshot_await(void)
+/* Only the creation of a slot returns a row while it has a logical slot. Its
+ * snapshot, which an initial copy uses, comes from the WAL and shows waiting
+ * commits. ReadyForQuery follows a stream that an error has ended. */
+static int on_message(char type, const char *data, size_t length)
 {
-	while (!is_acknowledged(MyReplicationSlot->data.confirmed_flush)) {
+	while (type == 'T' && is_logical() &&
+	       !is_acknowledged(MyReplicationSlot->data.confirmed_flush)) {
 		acknowledgement_await();
 		ResetLatch(MyLatch);
 		if (!pq_check_connection())
 			InterruptPending = ClientConnectionLost = true;
 		CHECK_FOR_INTERRUPTS();
 	}
+	if (type == 'Z')
+		held_discard();
+	return next.putmessage(type, data, length);
+}
+
+void consumer_attach(PQcommMethods *methods)
+{
+	next = *methods;
+	methods->putmessage = on_message;
+	methods->putmessage_noblock = on_stream_message;
+	methods->flush_if_writable = on_flush_if_writable;
+	methods->is_send_pending = on_output_check;
 }

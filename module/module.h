@@ -26,7 +26,6 @@
 #ifndef SYNC_STANDBY_DEFINED
 #error "The server module needs a minor release of May 2025 or later."
 #endif
-
 #if PG_VERSION_NUM >= 190000
 /* Each type of process has its own level. */
 #define log_min_messages log_min_messages[MyBackendType]
@@ -42,7 +41,7 @@ struct sender {
 	pid_t pid;
 	Latch *latch;
 	uint64 serial;
-	bool may_acknowledge, is_consumer;
+	bool may_acknowledge;
 };
 
 enum primary_reads { READS_HELD, READS_RELEASED, READS_SHUT_DOWN };
@@ -100,19 +99,13 @@ void standby_names_set(const char *names);
 void acknowledgements_reset(bool are_required);
 
 /* sender.c */
-extern const PQcommMethods *next_methods;
 bool sender_is_streaming(void);
 void sender_attach(void);
-void senders_wake(bool only_consumers);
+void senders_wake(bool only_asynchronous);
 int senders_count_stale(void);
 
 /* consumer.c */
-bool consumer_is_protected(void);
-bool consumer_is_held(void);
-void consumer_put(char type, const char *data, size_t length);
-void consumer_continue(void);
-void consumer_reset(void);
-void consumer_snapshot_await(void);
+void consumer_attach(PQcommMethods *methods);
 
 /* commit.c */
 bool finishes_prepared_transaction(const Node *statement);

@@ -20,6 +20,7 @@
 
 /* PostgreSQL's own exit codes are below FIRST_CODE. */
 enum { FIRST_CODE = 16, TIMEOUT_SECONDS = 10, COMMIT_LSN = 1000 };
+enum { ROOM_PER_SENDER = 1024 }; /* far more than any release needs */
 
 static bool was_completed;
 
@@ -51,40 +52,21 @@ static bool interrupted_wait_run(volatile sig_atomic_t *interrupt)
 	return was_completed;
 }
 
-static Size expected_size(void)
-{
-	return offsetof(WalSndCtlData, walsnds) +
-	       max_wal_senders * sizeof(WalSnd);
-}
-
-#if PG_VERSION_NUM >= 190000
-/* PostgreSQL does not export the size. So it initializes a structure that is
- * filled with ones, and must clear each sender's spinlock where we expect it.
- */
-static bool has_expected_size(void)
-{
-	WalSndCtlData *const own = WalSndCtl;
-	const Size room = 2 * expected_size();
-	int cleared = 0;
-
-	WalSndCtl = memset(palloc(room), 0xFF, room);
-	WalSndShmemCallbacks.init_fn(NULL);
-	for (int i = 0; i < max_wal_senders; i++)
-		cleared += WalSndCtl->walsnds[i].mutex == 0;
-	WalSndCtl = own;
-	return cleared == max_wal_senders;
-}
-#else
-static bool has_expected_size(void)
-{
-	return WalSndShmemSize() == expected_size();
-}
-#endif
-
 static bool layout_test(void)
 {
-	if (!has_expected_size())
+	const Size size = max_wal_senders * sizeof(WalSnd);
+
+#if PG_VERSION_NUM >= 190000
+	/* No function returns the size, but each spinlock must be cleared. */
+	memset(WalSndCtl->walsnds, 0xFF, size);
+	WalSndShmemCallbacks.init_fn(NULL);
+	for (int i = 0; i < max_wal_senders; i++)
+		if (WalSndCtl->walsnds[i].mutex != 0)
+			return false;
+#else
+	if (WalSndShmemSize() != offsetof(WalSndCtlData, walsnds) + size)
 		return false;
+#endif
 	contract_set(true);
 	return WalSndCtl->sync_standbys_status ==
 	       (SYNC_STANDBY_INIT | SYNC_STANDBY_DEFINED);
@@ -147,7 +129,7 @@ static void backend_imitate(void)
 	MainLWLockArray =
 		palloc0(NUM_INDIVIDUAL_LWLOCKS * sizeof(*MainLWLockArray));
 	LWLockInitialize(SyncRepLock, 0);
-	WalSndCtl = palloc0(expected_size());
+	WalSndCtl = palloc0((max_wal_senders + 1) * ROOM_PER_SENDER);
 	for (int mode = 0; mode < NUM_SYNC_REP_WAIT_MODE; mode++)
 #if PG_VERSION_NUM >= 160000
 		dlist_init(&WalSndCtl->SyncRepQueue[mode]);

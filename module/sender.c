@@ -8,8 +8,7 @@
  */
 #include "module.h"
 
-const PQcommMethods *next_methods;
-static PQcommMethods methods;
+static PQcommMethods next, methods;
 static bool is_updating;
 
 bool sender_is_streaming(void)
@@ -32,7 +31,6 @@ static void sender_publish(uint64 serial, bool may_acknowledge)
 		.latch = MyLatch,
 		.serial = serial,
 		.may_acknowledge = may_acknowledge,
-		.is_consumer = consumer_is_protected(),
 	};
 	LWLockRelease(shared->lock);
 }
@@ -64,49 +62,15 @@ static int on_flush(void)
 {
 	if (can_update() && MyWalSnd->state == WALSNDSTATE_CATCHUP)
 		sender_update();
-	if (!sender_is_streaming())
-		consumer_reset();
-	return next_methods->flush();
-}
-
-static int on_flush_if_writable(void)
-{
-	if (consumer_is_held())
-		consumer_continue();
-	return next_methods->flush_if_writable();
-}
-
-/* Only the creation of a slot returns a row while it has a logical slot. */
-static int on_message(char type, const char *data, size_t length)
-{
-	if (type == 'T' && consumer_is_protected())
-		consumer_snapshot_await();
-	return next_methods->putmessage(type, data, length);
-}
-
-static void on_stream_message(char type, const char *data, size_t length)
-{
-	if (consumer_is_protected())
-		consumer_put(type, data, length);
-	else
-		next_methods->putmessage_noblock(type, data, length);
-}
-
-/* The sender that advances the position reads it correctly without the lock. */
-static void acknowledgement_announce(void)
-{
-	static XLogRecPtr announced;
-
-	if (announced == WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH])
-		return;
-	announced = WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH];
-	senders_wake(true);
+	return next.flush();
 }
 
 static bool on_output_check(void)
 {
+	static XLogRecPtr announced;
+
 	if (!can_update())
-		return consumer_is_held() || next_methods->is_send_pending();
+		return next.is_send_pending();
 	if (pg_atomic_read_u64(&shared->serial) != adopted_serial)
 		sender_update();
 	/* On PostgreSQL 14, only the first RecoveryInProgress() after a
@@ -120,32 +84,33 @@ static bool on_output_check(void)
 		if (shared->primary_reads != READS_HELD)
 			SetLatch(MyLatch);
 	}
-	if (holds_consumers && MyWalSnd->sync_standby_priority > 0)
-		acknowledgement_announce();
-	return consumer_is_held() || next_methods->is_send_pending();
+	/* The sender that advances this position needs no lock to read it. */
+	if (holds_consumers && MyWalSnd->sync_standby_priority > 0 &&
+	    announced != WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH]) {
+		announced = WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH];
+		senders_wake(true);
+	}
+	return next.is_send_pending();
 }
 
 void sender_attach(void)
 {
-	next_methods = PqCommMethods;
-	methods = *PqCommMethods;
+	next = *PqCommMethods;
+	if (holds_consumers)
+		consumer_attach(&next);
+	methods = next;
 	methods.flush = on_flush;
 	methods.is_send_pending = on_output_check;
-	if (holds_consumers) {
-		methods.flush_if_writable = on_flush_if_writable;
-		methods.putmessage = on_message;
-		methods.putmessage_noblock = on_stream_message;
-	}
 	PqCommMethods = &methods;
 }
 
 /* The latch of a sender that has exited is still valid. */
-void senders_wake(bool only_consumers)
+void senders_wake(bool only_asynchronous)
 {
 	LWLockAcquire(shared->lock, LW_SHARED);
 	for (int i = 0; i < max_wal_senders; i++)
 		if (shared->senders[i].latch &&
-		    (shared->senders[i].is_consumer || !only_consumers))
+		    !(only_asynchronous && shared->senders[i].may_acknowledge))
 			SetLatch(shared->senders[i].latch);
 	LWLockRelease(shared->lock);
 }

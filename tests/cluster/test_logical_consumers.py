@@ -114,7 +114,7 @@ def doctor(it: Lab, node: str) -> str:
 
 def stall(report: Report, consumers: Consumers, old: str, new: str) -> None:
     it = consumers.it
-    report.check("consumers: the doctor reports no protected consumer", "the consumers of" not in doctor(it, new))
+    report.check("consumers: the doctor reports no protected consumer", "logical consumers" not in doctor(it, new))
     it.sql(new, "ALTER SYSTEM SET synchronized_standby_slots = " + ", ".join("vouch_" + node for node in consumers.lab.nodes if node != new))
     it.sql(new, "SELECT pg_reload_conf()")
     text = doctor(it, new)

@@ -26,6 +26,28 @@ my $init = \&PostgreSQL::Test::Cluster::init;
 	$node->append_conf('postgresql.conf', $settings);
 };
 
+# Only the agent may call pg_promote().
+my $psql = \&PostgreSQL::Test::Cluster::psql;
+*PostgreSQL::Test::Cluster::psql = sub {
+	local $ENV{PGAPPNAME} = $_[2] =~ /pg_promote/ ? 'vouch' : $ENV{PGAPPNAME};
+	return $psql->(@_);
+};
+
+# A reload does not change the contract, so this requests the value of the files as the agent would.
+my $serial = 0;
+my $reload = \&PostgreSQL::Test::Cluster::reload;
+*PostgreSQL::Test::Cluster::reload = sub {
+	my ($node) = @_;
+
+	$reload->(@_);
+	return unless grep { slurp_file($_) =~ /^\s*synchronous_standby_names/m } glob($node->data_dir . '/postgresql*.conf');
+	local $ENV{PGAPPNAME} = 'vouch';
+	$serial++;
+	$node->safe_psql('postgres', qq{
+		SELECT format('SET vouch.contract = %L', concat_ws(' ', current_setting('vouch.state')::json->>'run', $serial, setting))
+		FROM pg_file_settings WHERE name = 'synchronous_standby_names' ORDER BY seqno DESC LIMIT 1 \\gexec});
+};
+
 my $update_pid = \&PostgreSQL::Test::Cluster::_update_pid;
 *PostgreSQL::Test::Cluster::_update_pid = sub {
 	my ($node) = @_;

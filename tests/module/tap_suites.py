@@ -13,11 +13,9 @@ from plain_servers import AS_OWNER, TOP, Installation
 
 TIMEOUT_S = 600
 CRASH = "restart_after_crash is off"
-CONTRACT = "a reload does not change the contract"
-PROMOTION = "pg_promote() is refused"
-# These files must fail. The value is the intended behaviour of the module that causes the failure.
+# These files must fail, for an intended behaviour of the module. WithModule.pm makes up for two more differences: only the agent may
+# call pg_promote(), and a reload does not change the contract.
 DIFFERENCES: dict[str, str] = {
-    "recovery/007_sync_rep": CONTRACT,
     "recovery/013_crash_restart": CRASH,
     "recovery/022_crash_temp_files": CRASH,
 }

@@ -39,9 +39,7 @@ void setup_module_offer(const struct setup_run *it, FILE *out)
 	(void)fputs("module     off: a query timeout can confirm a commit that "
 		    "a failover then loses\n",
 		    out);
-	if (vouch__parameter_get(&it->parameters, "server_module") ||
-	    vouch__pg_programs_major(it->config, it->config->bindir) >
-		    VOUCH_PG_MODULE_NEWEST_MAJOR)
+	if (vouch__parameter_get(&it->parameters, "server_module"))
 		return;
 	vouch__pg_module_package(it->config, package);
 	(void)fprintf(out,

@@ -64,32 +64,6 @@ int detect_missing_slots(struct detection *it)
 	return reported(it);
 }
 
-int detect_stalled_consumers(struct detection *it)
-{
-	const struct vouch_server *there = &it->snapshot->servers[it->primary];
-
-	if (there->stalling_slots[0]) {
-		say(it,
-		    "the consumers of the logical slots %s are stalled, "
-		    "because "
-		    "synchronized_standby_slots names unused slots: %s",
-		    there->failover_slots, there->stalling_slots);
-		fix(it,
-		    "Start those standbys. With logical_consumers=wait, the "
-		    "members do not need that setting. To clear it, run on %s: "
-		    "psql -c \"ALTER SYSTEM SET synchronized_standby_slots = "
-		    "''\" -c \"SELECT pg_reload_conf()\"",
-		    it->snapshot->config->members[it->primary].name);
-	} else if (primary_module(it->snapshot)->holds_consumers &&
-		   (there->logical_slots[0] || there->failover_slots[0]) &&
-		   detect_commits_hang(it)) {
-		say(it, "logical consumers are stalled, because too few "
-			"standbys acknowledge WAL");
-		fix(it, "Start a standby. For details, run: vouch status");
-	}
-	return reported(it);
-}
-
 /* A slot that is in use on another node was created here in advance. */
 static int has_client(const struct look *snapshot, const char *slot)
 {

@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* These functions detect findings about the server module. */
 #include "diagnosis/findings/detection.h"
-#include "engines/postgresql/admin/setup.h"
 
 /* A cluster that only tries the guard gets no such recommendation. */
 static int can_load(const struct look *snapshot)
 {
-	if (snapshot->servers[snapshot->here].release.major >
-	    VOUCH_PG_MODULE_NEWEST_MAJOR)
-		return 0;
 	return is_alone(snapshot) ||
 	       (is_own_resource(snapshot) &&
 		strcmp(snapshot->setup.agent, POSTGRESQL_AGENT) == 0);
@@ -201,33 +197,32 @@ int detect_held_reads(struct detection *it)
 	return FOUND;
 }
 
-/* synchronized_standby_slots protects only the failover slots. */
-int detect_unprotected_consumers(struct detection *it)
+int detect_logical_consumers(struct detection *it)
 {
 	const struct vouch_server *there = &it->snapshot->servers[it->primary];
-	const struct vouch_module_state *module = primary_module(it->snapshot);
-	char names[2 * VOUCH_LIST_SIZE], advice[VOUCH_TEXT_SIZE];
+	char advice[VOUCH_TEXT_SIZE];
 
-	VOUCH_PRINT(names, "%s", there->logical_slots);
-	if (there->failover_slots[0] && !there->awaited_slots[0])
-		vouch__append(names, sizeof(names), ", ", "%s",
-			      there->failover_slots);
-	if (names[0] == '\0' || it->snapshot->config->member_count < 2 ||
-	    (module->holds_consumers && !is_asynchronous(it->snapshot)))
+	if (!there->logical_slots[0] && !there->failover_slots[0])
 		return NOT_FOUND;
-	say(it,
-	    "the consumers of these logical slots are unprotected, and can "
-	    "receive rows that a failover loses: %s",
-	    names);
-	parameter_advise(it->snapshot, "logical_consumers", "wait", advice);
-	if (module->holds_consumers)
-		fix(it, "Run: vouch contract set --k=1");
-	else
-		fix(it,
-		    "Make sure that every node has this release of vouch, and "
-		    "of an active server module. Then %s",
+	if (there->failover_slots[0] && there->stalling_slots[0]) {
+		say(it, "logical consumers are stalled: they wait for %s",
+		    there->stalling_slots);
+		fix(it, "Start those standbys, or run on the primary: psql -c "
+			"\"ALTER SYSTEM SET synchronized_standby_slots = ''\" "
+			"-c \"SELECT pg_reload_conf()\"");
+	}
+	if (!primary_module(it->snapshot)->holds_consumers) {
+		parameter_advise(it->snapshot, "logical_consumers", "wait",
+				 advice);
+		say(it, "logical consumers are unprotected: a failover can "
+			"lose rows that they have received, or stall them");
+		fix(it, "Once every node runs this release and its module, %s",
 		    advice);
-	return FOUND;
+	} else if (detect_commits_hang(it)) {
+		say(it, "logical consumers are stalled, as commits are");
+		fix(it, "Start a standby. For details, run: vouch status");
+	}
+	return reported(it);
 }
 
 /* Only a restart resets the count, so the doctor only warns. */

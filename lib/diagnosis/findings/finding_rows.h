@@ -389,8 +389,7 @@ ROW(detect_pgbackrest, ONCE, CHECK("backup-tool", "P6-S1"), NOTICE)
 
 /* The slots and publications of other programs. */
 ROW(detect_former_slots, EACH_NODE, CHECK("slots", "P6-S1"))
-ROW(detect_unprotected_consumers, PRIMARY, CHECK("consumers", "P6-S1"), WARNING)
-ROW(detect_stalled_consumers, PRIMARY, CHECK("consumers", "P6-S3"))
+ROW(detect_logical_consumers, PRIMARY, CHECK("consumers", "P6-S1"), WARNING)
 ROW(detect_published_records, ONCE, CHECK("publications", "P6-S3"), WARNING)
 
 /* Configuration drift. */

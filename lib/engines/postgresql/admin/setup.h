@@ -55,8 +55,6 @@ vouch__pg_programs_check(const struct vouch_config *config,
  * Red Hat's packages, that command replaces the installed version. */
 void vouch__pg_install_command(const char *bindir, int major,
 			       char command[VOUCH_TEXT_SIZE]);
-/* The server module has no package for a later version of PostgreSQL. */
-enum { VOUCH_PG_MODULE_NEWEST_MAJOR = 19 };
 /* Returns the package that has the server module for these programs. */
 void vouch__pg_module_package(const struct vouch_config *config,
 			      char package[VOUCH_NAME_SIZE]);

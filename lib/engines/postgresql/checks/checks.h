@@ -28,9 +28,7 @@ struct vouch_server {
 	 * names of another failover manager. */
 	char inactive_slots[VOUCH_LIST_SIZE];
 	char former_slots[VOUCH_LIST_SIZE];
-	/* The slots in synchronized_standby_slots, and those of them that no
-	 * standby uses. */
-	char awaited_slots[VOUCH_LIST_SIZE];
+	/* The unused slots that synchronized_standby_slots names. */
 	char stalling_slots[VOUCH_LIST_SIZE];
 	char idle_slot[VOUCH_NAME_SIZE]; /* the first unused slot that retains
 					    WAL */

@@ -61,13 +61,17 @@ static const char slots_question[] =
 	"SELECT string_agg(slot_name, ', ') FILTER (WHERE slot_type ="
 	" 'logical'), '', string_agg(slot_name, ', ') FILTER (WHERE slot_type ="
 	" 'physical'), min(slot_name::text) FILTER (WHERE " IDLE
-	")" SLOTS_OF_OTHERS;
+	"), ''" SLOTS_OF_OTHERS;
 static const char failover_question[] =
 	"SELECT string_agg(slot_name, ', ') FILTER (WHERE slot_type ="
 	" 'logical' AND NOT failover), string_agg(slot_name, ', ')"
 	" FILTER (WHERE failover), string_agg(slot_name, ', ') FILTER"
 	" (WHERE slot_type = 'physical'), min(slot_name::text) FILTER"
-	" (WHERE NOT failover AND " IDLE ")" SLOTS_OF_OTHERS;
+	" (WHERE NOT failover AND " IDLE "), (SELECT string_agg(m[1], ', ')"
+	" FROM regexp_matches(current_setting('synchronized_standby_slots'),"
+	" '[[:alnum:]_]+', 'g') m LEFT JOIN pg_replication_slots s"
+	" ON s.slot_name = lower(m[1]) WHERE s.active IS NOT TRUE"
+	")" SLOTS_OF_OTHERS;
 
 /* A null reads as no text. */
 static void list_read(const PGresult *result, int column,
@@ -120,6 +124,7 @@ static void slots_ask(PGconn *connection, struct vouch_deadline deadline,
 	list_read(result, 0, server->logical_slots);
 	list_read(result, 1, server->failover_slots);
 	list_read(result, 2, server->physical_slots);
+	list_read(result, 4, server->stalling_slots);
 	(void)vouch__pg_value_text(result, 0, 3, server->idle_slot,
 				   VOUCH_NAME_SIZE);
 }
@@ -145,25 +150,6 @@ static void inactive_slots_ask(const struct vouch_config *config,
 		return;
 	list_read(result, 0, server->inactive_slots);
 	list_read(result, 1, server->former_slots);
-}
-
-static void awaited_slots_ask(PGconn *connection,
-			      struct vouch_deadline deadline,
-			      struct vouch_server *server)
-{
-	static const char sql[] =
-		"SELECT string_agg(m[1], ', '), string_agg(m[1], ', ') FILTER"
-		" (WHERE active IS NOT TRUE) FROM regexp_matches(lower("
-		"current_setting('synchronized_standby_slots')), '[a-z0-9_]+', "
-		"'g') m"
-		" LEFT JOIN pg_replication_slots ON slot_name = m[1]";
-	VOUCH_PG_RESULT(result);
-
-	if (vouch__pg_select(connection, sql, deadline, &result,
-			     VOUCH_IGNORED) != VOUCH_OK)
-		return;
-	list_read(result, 0, server->awaited_slots);
-	list_read(result, 1, server->stalling_slots);
 }
 
 static const char extensions_question[] =
@@ -213,8 +199,6 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 		if (server->physical_slots[0] != '\0')
 			inactive_slots_ask(config, connection, deadline,
 					   server);
-		if (server->failover_slots[0] != '\0')
-			awaited_slots_ask(connection, deadline, server);
 		extensions_ask(connection, extensions, deadline, server);
 		server->backup_tools =
 			vouch__pg_backup_tools_query(connection, deadline);
