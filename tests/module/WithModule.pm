@@ -15,6 +15,12 @@ my $library = $ENV{VOUCH_LIBRARY};
 # Otherwise every standby would hold reads. PostgreSQL::Test::Utils has removed the variable.
 $ENV{PGSERVICEFILE} = '/nonexistent/vouch.service';
 
+# PostgreSQL 15's tests do not know INITDB_TEMPLATE, and initdb would take most of their time.
+my $run = \&PostgreSQL::Test::Utils::system_or_bail;
+*PostgreSQL::Test::Utils::system_or_bail = sub {
+	return $run->("@_" =~ /^initdb -D (\S+) -A trust -N$/ ? ('cp', '-a', $ENV{INITDB_TEMPLATE}, $1) : @_);
+};
+
 my $init = \&PostgreSQL::Test::Cluster::init;
 *PostgreSQL::Test::Cluster::init = sub {
 	my ($node, %options) = @_;

@@ -41,6 +41,7 @@ def file_run(it: Installation, suite: str, name: str, place: str) -> tuple[str, 
         "PATH": f"{it.bindir}:{os.environ['PATH']}", "TESTDIR": place, "TESTDATADIR": place, "TESTLOGDIR": place + "/log",
         "PG_REGRESS": os.path.dirname(it.run(it.bindir + "/pg_config", "--pgxs")) + "/../test/regress/pg_regress",
         "REGRESS_SHLIB": it.directory + "/regress.so", "enable_injection_points": "no", "with_icu": "no",
+        "INITDB_TEMPLATE": f"{it.directory}/{suite}.template",
         "PG_TEST_TIMEOUT_DEFAULT": "60", "VOUCH_LIBRARY": it.library, "VOUCH_STARTS": place + "/starts"}
     done = subprocess.run(["timeout", "-k", "20", str(TIMEOUT_S), "perl", "-I", it.directory, "-I", "../perl", "-MWithModule", f"t/{name}.pl"],
                           cwd=f"{it.directory}/{suite}", env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
@@ -62,6 +63,7 @@ def suite_run(it: Installation, suite: str) -> None:
     for folder in ("perl", suite):
         shutil.copytree(tests + folder, f"{it.directory}/{folder}", dirs_exist_ok=True)
     shutil.copy(TOP + "/tests/module/WithModule.pm", it.directory)
+    it.run(it.bindir + "/initdb", "-D", suite + ".template", "-A", "trust", "--no-sync")
     it.compile(tests + "regress/regress.c")
     for path in sorted(pathlib.Path(tests, suite, "t").glob(os.environ.get("TAP_TESTS", "*") + ".pl")):
         name, place = f"{suite}/{path.stem}", f"{it.directory}/{suite}-{path.stem}"
