@@ -39,17 +39,28 @@ my $psql = \&PostgreSQL::Test::Cluster::psql;
 	return $psql->(@_);
 };
 
+sub request {
+	my ($node, $sql) = @_;
+
+	return unless grep { slurp_file($_) =~ /^\s*synchronous_standby_names/m } glob($node->data_dir . '/postgresql*.conf');
+	local $ENV{PGAPPNAME} = 'vouch';
+	$node->safe_psql('postgres', $sql);
+}
+
+# A new primary holds reads until a standby connects. The agent of two nodes releases them too.
+my $promote = \&PostgreSQL::Test::Cluster::promote;
+*PostgreSQL::Test::Cluster::promote = sub {
+	$promote->(@_);
+	request($_[0], "SET vouch.reads = 'release'");
+};
+
 # A reload does not change the contract, so this requests the value of the files as the agent would.
 my $serial = 0;
 my $reload = \&PostgreSQL::Test::Cluster::reload;
 *PostgreSQL::Test::Cluster::reload = sub {
-	my ($node) = @_;
-
 	$reload->(@_);
-	return unless grep { slurp_file($_) =~ /^\s*synchronous_standby_names/m } glob($node->data_dir . '/postgresql*.conf');
-	local $ENV{PGAPPNAME} = 'vouch';
 	$serial++;
-	$node->safe_psql('postgres', qq{
+	request($_[0], qq{
 		SELECT format('SET vouch.contract = %L', concat_ws(' ', current_setting('vouch.state')::json->>'run', $serial, setting))
 		FROM pg_file_settings WHERE name = 'synchronous_standby_names' ORDER BY seqno DESC LIMIT 1 \\gexec});
 };

@@ -11,10 +11,10 @@ import sys
 
 from plain_servers import AS_OWNER, TOP, Installation
 
-TIMEOUT_S = 600
+TIMEOUT_S = 300
 CRASH = "restart_after_crash is off"
-# These files must fail, for an intended behaviour of the module. WithModule.pm makes up for two more differences: only the agent may
-# call pg_promote(), and a reload does not change the contract.
+# These files must fail, for an intended behaviour of the module. WithModule.pm makes up for three more differences: only the agent may
+# call pg_promote(), a reload does not change the contract, and a new primary holds reads.
 DIFFERENCES: dict[str, str] = {
     "recovery/013_crash_restart": CRASH,
     "recovery/022_crash_temp_files": CRASH,
@@ -42,7 +42,8 @@ def file_run(it: Installation, suite: str, name: str, place: str) -> tuple[str, 
         "PG_REGRESS": os.path.dirname(it.run(it.bindir + "/pg_config", "--pgxs")) + "/../test/regress/pg_regress",
         "REGRESS_SHLIB": it.directory + "/regress.so", "enable_injection_points": "no", "with_icu": "no",
         "INITDB_TEMPLATE": f"{it.directory}/{suite}.template",
-        "PG_TEST_TIMEOUT_DEFAULT": "60", "VOUCH_LIBRARY": it.library, "VOUCH_STARTS": place + "/starts"}
+        "PG_TEST_TIMEOUT_DEFAULT": "15" if f"{suite}/{name}" in DIFFERENCES else "60",
+        "VOUCH_LIBRARY": it.library, "VOUCH_STARTS": place + "/starts"}
     done = subprocess.run(["timeout", "-k", "20", str(TIMEOUT_S), "perl", "-I", it.directory, "-I", "../perl", "-MWithModule", f"t/{name}.pl"],
                           cwd=f"{it.directory}/{suite}", env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                           errors="replace", check=False, **AS_OWNER)
