@@ -21,6 +21,7 @@ DIFFERENCES: dict[str, str] = {
 }
 OMITTED = {
     "recovery/018_wal_optimize": "the module is passive with wal_level = minimal",
+    "recovery/039_end_of_wal": "the module is passive with wal_level = minimal",
     "recovery/027_stream_regress": "the case `suites` runs the regression tests with a standby",
 }
 # These files also start a server with max_wal_senders = 0.
