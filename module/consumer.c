@@ -35,9 +35,8 @@ static bool is_acknowledged(XLogRecPtr lsn)
 		return !shared->holds_standby_reads;
 	if (lsn <= safe_lsn || !shared->is_synchronous)
 		return true;
-	LWLockAcquire(SyncRepLock, LW_SHARED);
-	reached = Min(lsn, WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH]);
-	LWLockRelease(SyncRepLock);
+	reached = acknowledged_lsn();
+	reached = Min(lsn, reached);
 	/* A flush ends with a record, except at the boundary of a page. */
 	if (reached > safe_lsn && reached % XLOG_BLCKSZ > SizeOfXLogLongPHD) {
 		safe_lsn = reached;
