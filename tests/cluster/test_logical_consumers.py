@@ -18,7 +18,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import TOP, Lab, Report, lab, main  # noqa: E402
-from manual import commands  # noqa: E402
+from manual import commands, typed  # noqa: E402
 from vouchlab import drops, machine, pacemaker, system, verify  # noqa: E402
 from vouchlab.lab import PGDATA, Lab as Layout  # noqa: E402
 
@@ -103,9 +103,8 @@ def bring_back(it: Lab, old: str) -> None:
 
 
 def choose(it: Lab, value: str) -> None:
-    it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "logical_consumers", "--parameter-value", value)
-    it.run("wait", "idle", "--timeout", "300")
-    it.on("n1", "vouch", "--quiet", "--yes", "restart", timeout=300)
+    steps = commands("wal-retention.md", "Keep a subscriber from getting ahead of the standbys")[0]
+    typed(it, "n1", steps.replace("--parameter-value wait", "--parameter-value " + value)).check_returncode()
 
 
 def doctor(it: Lab, node: str) -> str:
