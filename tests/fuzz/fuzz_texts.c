@@ -24,6 +24,7 @@
 /* These files have static parsers. */
 #include "engines/postgresql/promotion/pg_records.c"
 #include "engines/postgresql/server/pg_waiters.c"
+#include "records/peers/peer_positions.c"
 #include "standby/running_command.c"
 
 static const struct vouch_config two = {
@@ -111,6 +112,17 @@ static void attributes_read(const char *text)
 	json_object_put(json);
 }
 
+static void positions_try(const char *text)
+{
+	struct vouch_error error = { 0 };
+	struct positions all;
+
+	/* After an error, each member's position must cause a veto. */
+	if (!accepted(notes_parse(&two, text, &all, &error), &error))
+		for (uint32_t i = 0; i < two.member_count; i++)
+			must(all.noted[i].condition == VOUCH_MALFORMED);
+}
+
 static void options_read(const char *text)
 {
 	struct vouch_error error = { 0 };
@@ -170,6 +182,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	answers_read(text);
 	rows_try(text);
 	attributes_read(text);
+	positions_try(text);
 	options_read(text);
 	files_read(text);
 	(void)share_parse(text);

@@ -23,7 +23,7 @@
 #define TARGETS(X) \
 	X(decide) X(explain) X(page) X(config) X(marker) X(journal) X(wal) \
 	X(control) X(history) X(cib) X(http) X(invitation) X(notice) \
-	X(catalogs) X(texts)
+	X(catalogs) X(texts) X(members)
 
 #define DECLARE(name) int fuzz_##name(const uint8_t *data, size_t size);
 TARGETS(DECLARE)
