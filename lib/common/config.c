@@ -208,6 +208,7 @@ enum vouch_error_code vouch__config_member_parse(struct vouch_member *member,
 	VOUCH_PRINT(member->host, "%s", host);
 	member->port = (uint16_t)number;
 	member->address[0] = '\0';
+	member->locked_run = 0;
 	return VOUCH_OK;
 }
 

@@ -23,6 +23,9 @@ struct vouch_member {
 	char host[VOUCH_HOST_SIZE];
 	uint16_t port;
 	char address[VOUCH_IP_SIZE]; /* recorded for a host name, or empty */
+	/* Unless this is 0, the connection has no database, and the server must
+	 * have this start time (standby/locked_primary.c). */
+	uint64_t locked_run;
 };
 
 struct vouch_config {

@@ -133,6 +133,7 @@ struct vouch_start {
 	 * empty, the standby follows nobody until its WAL is compared
 	 * (P6-S1). */
 	char primary[VOUCH_NAME_SIZE];
+	uint64_t locked_run; /* of that member, as in struct vouch_member */
 	/* By the configuration's members: those that acknowledge under their
 	 * own names, as their agents know no other (draws_names). */
 	uint8_t plain[VOUCH_NODES_MAX];

@@ -96,9 +96,11 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 	/* A promotion may have counted this server as stopped (P6-S1). */
 	(void)vouch__disconnection_review(context, VOUCH_DISCONNECT_AT_START,
 					  agent->deadline);
-	if (!agent_is_succeeded(agent) && !agent->comes_back)
-		vouch__primary_choose(context, &directory, agent->deadline,
-				      start->primary);
+	if (!agent_is_succeeded(agent) && !agent->comes_back &&
+	    !vouch__primary_choose(context, &directory, agent->deadline,
+				   start->primary))
+		vouch__locked_primary_choose(context, &directory,
+					     agent->deadline, start);
 	vouch__abroad_choose(context, &directory, agent->deadline,
 			     &start->abroad);
 	vouch__plain_names(context, agent->deadline, start->plain);

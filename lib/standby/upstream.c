@@ -270,10 +270,10 @@ static uint32_t primary_find(struct vouch_context *context,
 	return vouch__primaries_find(probes, count, count, &i) == 1 ? i : count;
 }
 
-void vouch__primary_choose(struct vouch_context *context,
-			   const struct vouch_directory *own,
-			   struct vouch_deadline deadline,
-			   char name[VOUCH_NAME_SIZE])
+int vouch__primary_choose(struct vouch_context *context,
+			  const struct vouch_directory *own,
+			  struct vouch_deadline deadline,
+			  char name[VOUCH_NAME_SIZE])
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
 	const struct vouch_config *config = context->config;
@@ -282,7 +282,7 @@ void vouch__primary_choose(struct vouch_context *context,
 
 	name[0] = '\0';
 	if (i == config->member_count)
-		return;
+		return 0;
 	/* A comparison with a replaced primary would advise a rejoin to it. */
 	if (vouch__former_primary_check(context, &config->members[i],
 					&probes[i], &why) == VOUCH_OK &&
@@ -291,6 +291,7 @@ void vouch__primary_choose(struct vouch_context *context,
 		memcpy(name, config->members[i].name, VOUCH_NAME_SIZE);
 	else
 		vouch__standby_report(context, why.text);
+	return 1;
 }
 
 /* Reads the end of this node's WAL from its server. The server's position is

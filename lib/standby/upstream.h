@@ -33,11 +33,17 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__log_fork_find(
 	struct vouch_deadline deadline, struct vouch_rejoin_plan *plan,
 	struct vouch_error *error);
 /* For a stopped server: names the primary, if that has all of this node's WAL.
- * Otherwise `name` is empty. */
-void vouch__primary_choose(struct vouch_context *context,
-			   const struct vouch_directory *own,
-			   struct vouch_deadline deadline,
-			   char name[VOUCH_NAME_SIZE]);
+ * Otherwise `name` is empty. Returns false if no single primary responded. */
+int vouch__primary_choose(struct vouch_context *context,
+			  const struct vouch_directory *own,
+			  struct vouch_deadline deadline,
+			  char name[VOUCH_NAME_SIZE]);
+/* The same for a primary that answers no query. It needs the grant that
+ * vouch__disconnection_review() found. */
+void vouch__locked_primary_choose(struct vouch_context *context,
+				  const struct vouch_directory *own,
+				  struct vouch_deadline deadline,
+				  struct vouch_start *start);
 /* Makes the running standby follow `holder`, if that member has all of its WAL.
  * Nothing changes if the standby already streams from there, if the member does
  * not respond as a primary, or if another agent controls the standby. Otherwise

@@ -82,13 +82,15 @@ def advice(one: Locked, relation: str) -> None:
 
 
 def standby(one: Locked, relation: str) -> None:
-    """A restarted standby compares its WAL by SQL, so it needs the restart that status advises."""
+    """A lock on pg_authid blocks replication logins too, so only the advised restart helps."""
+    started = one.it.sql(one.node, STARTED)
     one.commit(relation)
     one.ban("--clear")
-    one.pair.until("the standby runs", lambda: one.it.runs(one.standby))
-    if "vouch restart" in one.pair.status(one.node):
+    if relation == "pg_authid":
+        one.pair.until("the standby runs", lambda: one.it.runs(one.standby))
         one.it.on(one.node, "vouch", "--yes", "restart", one.node, timeout=300)
-    one.report.check(relation + ": with the standby back, commits go on", one.commits_go_on())
+    one.report.check(relation + ": the standby's start lets commits go on, without a restart unless its login is blocked",
+                     one.commits_go_on() and (relation == "pg_authid" or one.it.sql(one.node, STARTED) == started))
 
 
 def link(one: Locked, relation: str) -> None:
@@ -122,4 +124,4 @@ if __name__ == "__main__":
         sys.argv.remove("--all")
         os.environ["VOUCH_CATALOGS"] = "all"
     sys.exit(main({"maintenance": each(maintenance, "pg_proc"), "advice": each(advice, "pg_authid pg_class pg_largeobject vouch.contract"),
-                   "standby": each(standby, "pg_class pg_largeobject"), "link": each(link, "pg_class")}))
+                   "standby": each(standby, "pg_class pg_database pg_largeobject"), "link": each(link, "pg_class")}))

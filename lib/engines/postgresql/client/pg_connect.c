@@ -323,7 +323,8 @@ member_connect(const char *replication, const struct vouch_config *config,
 	pair_add(&pairs, "user", config->repl_user);
 	pair_add(&pairs, "dbname", config->database);
 	pair_add(&pairs, "hostaddr", member->address);
-	pair_add(&pairs, "replication", replication);
+	pair_add(&pairs, "replication",
+		 member->locked_run ? "true" : replication);
 	pair_add(&pairs, "application_name", "vouch-probe");
 	pair_add(&pairs, "target_session_attrs", "any");
 	pair_add(&pairs, "gssencmode", "disable");
@@ -332,7 +333,8 @@ member_connect(const char *replication, const struct vouch_config *config,
 	vouch__pg_tls_own(config, &tls);
 	for (int i = 0; i < tls.count; i++)
 		pair_add(&pairs, tls.keys[i], tls.values[i]);
-	pair_add(&pairs, "options", options[skips]);
+	/* A check of the privilege for an option would read catalogs. */
+	pair_add(&pairs, "options", options[skips && !member->locked_run]);
 	code = connect_to(&pairs, patience, connection, refusal, error);
 	if (code != VOUCH_OK && is_database_away(refusal->state)) {
 		pairs.values[DATABASE_PAIR] = ANY_DATABASE;

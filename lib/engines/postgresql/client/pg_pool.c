@@ -11,7 +11,7 @@ enum { KEPT_MAX = VOUCH_NODES_MAX + 1 };
 
 /* Where a connection leads, and as whom it is logged in. */
 struct place {
-	int is_local;
+	int is_local, lacks_database;
 	uint16_t port;
 	char host[VOUCH_PATH_SIZE]; /* or the directory of the socket */
 	char role[VOUCH_NAME_SIZE];
@@ -95,6 +95,7 @@ static void place_of(const struct vouch_config *config,
 	place->is_local = !member;
 	place->port = server ? server->port : 0;
 	if (member) {
+		place->lacks_database = member->locked_run != 0;
 		VOUCH_COPY(place->host, member->host);
 		VOUCH_COPY(place->role, config->repl_user);
 	} else {

@@ -8,6 +8,7 @@
 #include "common/log_line.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/unopened/unopened.h"
 #include "engines/postgresql/wal/wal.h"
@@ -212,6 +213,8 @@ static enum vouch_error_code system_ask(const struct vouch_member *member,
 	    !vouch__pg_lsn_parse(PQgetvalue(result, 0, 2), &furthest))
 		return senseless(member, "result for IDENTIFY_SYSTEM", probe,
 				 error);
+	if (member->locked_run)
+		probe->received_lsn = probe->replayed_lsn = furthest;
 	if (furthest < probe->received_lsn || furthest < probe->replayed_lsn)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"%s is switching to a new timeline. "
@@ -331,6 +334,32 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 	return code;
 }
 
+/* Replication commands report only a primary's position and history. */
+static enum vouch_error_code locked_ask(const struct vouch_member *member,
+					PGconn *connection,
+					struct vouch_deadline deadline,
+					struct vouch_probe *probe,
+					struct vouch_error *error)
+{
+	const char *standby = PQparameterStatus(connection, "in_hot_standby");
+	const int is_primary = standby && strcmp(standby, "off") == 0;
+	struct vouch_pg_module module = { 0 };
+	VOUCH_PG_RESULT(result);
+
+	VOUCH_TRY(vouch__pg_select(connection, "SHOW vouch.state", deadline,
+				   &result, error));
+	if (PQntuples(result) == 1 && PQnfields(result) == 1)
+		vouch__pg_module_parse(PQgetvalue(result, 0, 0), "", &module);
+	if (!is_primary || module.state.run != member->locked_run)
+		return vouch__error_set(error, VOUCH_E_STATE,
+					"the server on %s is not the one that "
+					"was promoted",
+					member->name);
+	probe->in_recovery = VOUCH_NO;
+	VOUCH_TRY(system_ask(member, connection, deadline, probe, error));
+	return history_ask(member, connection, deadline, probe, error);
+}
+
 enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 				      const struct vouch_member *member,
 				      struct vouch_deadline deadline,
@@ -347,7 +376,9 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
 				       error));
-	code = ask(config, member, connection, deadline, probe, error);
+	code = member->locked_run
+		       ? locked_ask(member, connection, deadline, probe, error)
+		       : ask(config, member, connection, deadline, probe, error);
 	if (code == VOUCH_OK) {
 		probe->condition = VOUCH_PRESENT;
 		return code;

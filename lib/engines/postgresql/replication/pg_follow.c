@@ -79,16 +79,23 @@ static enum vouch_error_code name_ask(const struct vouch_member *server,
 				      char name[VOUCH_PG_NAME_SIZE],
 				      struct vouch_error *error)
 {
+	static const char sql[] =
+		"SELECT current_setting('synchronous_standby_names'),"
+		" current_setting('" VOUCH_PG_NAME_SUFFIX "', true)";
 	VOUCH_PG_RESULT(result);
+	VOUCH_PG_RESULT(shown);
 	char list[LIST_ROOM], suffix[VOUCH_PG_NAME_SIZE];
 
+	if (server->locked_run)
+		VOUCH_TRY(vouch__pg_select(connection,
+					   "SHOW " VOUCH_PG_NAME_SUFFIX,
+					   deadline, &shown, error));
 	VOUCH_TRY(vouch__pg_select(
-		connection,
-		"SELECT current_setting('synchronous_standby_names'),"
-		" current_setting('" VOUCH_PG_NAME_SUFFIX "', true)",
+		connection, shown ? "SHOW synchronous_standby_names" : sql,
 		deadline, &result, error));
 	if (!vouch__pg_value_text(result, 0, 0, list, sizeof(list)) ||
-	    !vouch__pg_value_text(result, 0, 1, suffix, sizeof(suffix)))
+	    !vouch__pg_value_text(shown ? shown : result, 0, shown ? 0 : 1,
+				  suffix, sizeof(suffix)))
 		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,
 			"synchronous_standby_names on %s is too long",
@@ -125,7 +132,10 @@ place_make(const struct vouch_config *config, struct vouch_member *member,
 		VOUCH_PRINT(member->address, "%s", PQhostaddr(connection));
 	code = name_ask(member, config->node, connection, deadline, name,
 			error);
-	if (code == VOUCH_OK)
+	if (code == VOUCH_OK && member->locked_run)
+		code = vouch__pg_slot_create(config, connection, deadline,
+					     error);
+	else if (code == VOUCH_OK)
 		code = vouch__pg_slot_ensure(config, connection, deadline,
 					     error);
 	*is_primary = !is_standby(connection);
@@ -161,17 +171,18 @@ enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
 }
 
 enum vouch_error_code vouch__pg_service_write(const struct vouch_config *config,
-					      const char *primary,
+					      const struct vouch_start *start,
 					      struct vouch_deadline deadline,
 					      struct vouch_error *error)
 {
 	const struct vouch_member *member =
-		primary != NULL ? vouch__config_member(config, primary) : NULL;
+		vouch__config_member(config, start->primary);
 	struct vouch_member reached =
 		member ? *member : (struct vouch_member){ 0 };
 	char name[VOUCH_PG_NAME_SIZE];
 	int ignored;
 
+	reached.locked_run = start->locked_run;
 	/* The agent tries again later, when that member answers. */
 	if (member != NULL && place_make(config, &reached, deadline, name,
 					 &ignored, error) != VOUCH_OK)

@@ -119,15 +119,18 @@ static enum vouch_error_code slot_command(PGconn *connection,
 }
 
 /* 53400: all slots are in use; 55000: the server was started without any. */
-static enum vouch_error_code slot_create(PGconn *connection, const char *slot,
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
+enum vouch_error_code vouch__pg_slot_create(const struct vouch_config *config,
+					    PGconn *connection,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
 {
-	char state[VOUCH_PG_STATE_SIZE];
-	enum vouch_error_code code = slot_command(
-		connection, "CREATE_REPLICATION_SLOT %s PHYSICAL RESERVE_WAL",
-		slot, deadline, state, error);
+	char slot[VOUCH_NAME_SIZE], state[VOUCH_PG_STATE_SIZE];
+	enum vouch_error_code code;
 
+	vouch__pg_slot_name(config, config->node, slot);
+	code = slot_command(connection,
+			    "CREATE_REPLICATION_SLOT %s PHYSICAL RESERVE_WAL",
+			    slot, deadline, state, error);
 	/* A candidate may just have created the slot itself. */
 	if (code == VOUCH_E_ENGINE && strcmp(state, "42710") == 0)
 		return VOUCH_OK;
@@ -162,7 +165,7 @@ enum vouch_error_code vouch__pg_slot_ensure(const struct vouch_config *config,
 				       slot, deadline, NULL, error));
 	if (is_there && !is_lost)
 		return VOUCH_OK;
-	return slot_create(connection, slot, deadline, error);
+	return vouch__pg_slot_create(config, connection, deadline, error);
 }
 
 /* A slot serves one connection, and the primary may still hold one of a base

@@ -84,12 +84,10 @@ VOUCH_PG_IMPLEMENTS(heard) vouch__pg_heard;
  * Returns NO for a release that knows only the member's own name. */
 VOUCH_PG_IMPLEMENTS(draws_names) vouch__pg_draws_names;
 
-/* For a start: the standby follows that member, if it answers; NULL or "":
- * none. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_service_write(const struct vouch_config *config, const char *primary,
-			struct vouch_deadline deadline,
-			struct vouch_error *error);
+/* The standby follows the primary of that start, if that member responds. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_service_write(
+	const struct vouch_config *config, const struct vouch_start *start,
+	struct vouch_deadline deadline, struct vouch_error *error);
 
 /* Waits until that member, which this node's standby is to follow, is a
  * primary, and then wakes the standby. By itself the standby would connect
@@ -158,8 +156,12 @@ int vouch__pg_slot_is_members(const struct vouch_config *config,
 /* The member that has this slot may restart. No member's own slot has this
  * name. */
 #define VOUCH_PG_TURN_SLOT "vouchturn"
-/* Creates this node's slot on the connected server, unless it exists. An
- * invalidated slot is dropped and created again. */
+/* Creates this node's slot on the connected server, unless it exists. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_slot_create(const struct vouch_config *config, PGconn *connection,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
+/* The same, but an invalidated slot is dropped first. This needs SQL. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_slot_ensure(const struct vouch_config *config, PGconn *connection,
 		      struct vouch_deadline deadline,

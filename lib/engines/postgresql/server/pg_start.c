@@ -75,8 +75,9 @@ static const char *sockets_of(const struct vouch_pg_settings *settings)
 
 static enum vouch_error_code
 files_prepare(const struct vouch_config *config,
-	      const struct vouch_pg_settings *settings, const char *primary,
-	      struct vouch_deadline deadline, struct vouch_error *error)
+	      const struct vouch_pg_settings *settings,
+	      const struct vouch_start *start, struct vouch_deadline deadline,
+	      struct vouch_error *error)
 {
 	VOUCH_OWNED_TEXT(text) = vouch__pg_settings_file(settings);
 
@@ -87,7 +88,7 @@ files_prepare(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_file_ensure(config, "standby.signal", error));
 	VOUCH_TRY(vouch__pg_file_remove(config, "recovery.signal", error));
 	VOUCH_TRY(vouch__pg_file_replace(config, "vouch.conf", text, error));
-	VOUCH_TRY(vouch__pg_service_write(config, primary, deadline, error));
+	VOUCH_TRY(vouch__pg_service_write(config, start, deadline, error));
 	VOUCH_TRY(vouch__pg_slots_return(config, error));
 	vouch__pg_placeholders_trim(config);
 	/* Nothing runs, so its number can only be another process's. */
@@ -350,7 +351,8 @@ static enum vouch_error_code closed_wait(const struct vouch_config *config,
 /* Nothing runs, and whatever starts next is a standby. */
 static enum vouch_error_code
 directory_prepare(const struct vouch_config *config,
-		  const struct vouch_pg_settings *settings, const char *primary,
+		  const struct vouch_pg_settings *settings,
+		  const struct vouch_start *start,
 		  struct vouch_deadline deadline, struct vouch_error *error)
 {
 	struct vouch_pg_control control;
@@ -359,7 +361,7 @@ directory_prepare(const struct vouch_config *config,
 	VOUCH_TRY(vacancy_wait(config, deadline, error));
 	VOUCH_TRY(vouch__pg_future_states_remove(config, error));
 	vouch__pg_reserve_adjust(config);
-	return files_prepare(config, settings, primary, deadline, error);
+	return files_prepare(config, settings, start, deadline, error);
 }
 
 enum vouch_error_code vouch__pg_start_prepare(
@@ -379,8 +381,7 @@ enum vouch_error_code vouch__pg_start_prepare(
 					       deadline, &settings, error));
 	if (other->module_obstacle)
 		(void)vouch__pg_module_omit(&settings, other->module_obstacle);
-	VOUCH_TRY(directory_prepare(config, &settings, start->primary, deadline,
-				    error));
+	VOUCH_TRY(directory_prepare(config, &settings, start, deadline, error));
 	vouch__pg_unlogged_cancel(config);
 	(void)vouch__pg_settings_raise(config, deadline, &settings);
 	other->options = vouch__pg_settings_options(&settings);
@@ -516,8 +517,8 @@ enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
 		code = vouch__pg_module_add(config, start->holds_reads,
 					    deadline, &settings, error);
 	if (code == VOUCH_OK)
-		code = directory_prepare(config, &settings, start->primary,
-					 deadline, error);
+		code = directory_prepare(config, &settings, start, deadline,
+					 error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_restore_script_write(config, error);
 	if (code == VOUCH_OK && start->abroad.name[0] != '\0')
