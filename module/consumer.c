@@ -11,6 +11,7 @@
 #include "access/xlog_internal.h"
 #include "port/pg_bswap.h"
 #include "replication/slot.h"
+#include "tcop/pquery.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
@@ -140,19 +141,37 @@ static bool on_output_check(void)
 	return held_message || next.is_send_pending();
 }
 
-/* Only the creation of a slot returns a row while it has a logical slot. Its
- * snapshot, which an initial copy uses, comes from the WAL and shows waiting
- * commits. ReadyForQuery follows a stream that an error has ended. */
-static int on_message(char type, const char *data, size_t length)
+/* A new slot's snapshot, which an initial copy uses, comes from the WAL and
+ * shows waiting commits. An error must drop the slot, as it does while
+ * PostgreSQL itself waits, so the slot is ephemeral meanwhile. */
+static void new_slot_await(ReplicationSlot *slot)
 {
-	while (type == 'T' && is_logical() &&
-	       !is_acknowledged(MyReplicationSlot->data.confirmed_flush)) {
+	const bool is_persistent = slot->data.persistency == RS_PERSISTENT;
+
+	if (is_acknowledged(slot->data.confirmed_flush))
+		return;
+	if (is_persistent) {
+		SpinLockAcquire(&slot->mutex);
+		slot->data.persistency = RS_EPHEMERAL;
+		SpinLockRelease(&slot->mutex);
+	}
+	do {
 		acknowledgement_await();
 		ResetLatch(MyLatch);
 		if (!pq_check_connection())
 			InterruptPending = ClientConnectionLost = true;
 		CHECK_FOR_INTERRUPTS();
-	}
+	} while (!is_acknowledged(slot->data.confirmed_flush));
+	if (is_persistent)
+		ReplicationSlotPersist();
+}
+
+/* Outside SQL, only the creation of a slot returns a row while it has a logical
+ * slot. ReadyForQuery follows a stream that an error has ended. */
+static int on_message(char type, const char *data, size_t length)
+{
+	if (type == 'T' && is_logical() && !ActivePortal)
+		new_slot_await(MyReplicationSlot);
 	if (type == 'Z')
 		held_discard();
 	return next.putmessage(type, data, length);

@@ -189,14 +189,19 @@ def initial_copy(it: Installation) -> None:
     server = publisher(it, "a")
     standby = Standby(server, "a").acknowledge()
     creator, departed = (Session(server, "postgres", connection_factory=psycopg2.extras.LogicalReplicationConnection) for _ in range(2))
-    create = "CREATE_REPLICATION_SLOT %s TEMPORARY LOGICAL test_decoding EXPORT_SNAPSHOT"
+    create = "CREATE_REPLICATION_SLOT %s LOGICAL test_decoding EXPORT_SNAPSHOT"
     it.differs("a new slot exports no unacknowledged snapshot", creator.send(create % "one").outcome, "waits", "one")
     departed.send(create % "two")
     with socket.fromfd(departed.connection.fileno(), socket.AF_UNIX, socket.SOCK_STREAM) as connection:
         connection.shutdown(socket.SHUT_RDWR)
     until(lambda: has_exited(departed.pid))
+    server.sql("CHECKPOINT")
     standby.acknowledge()
     it.check("the acknowledgement completes the slot", creator.result(), "one")
+    slots = "SELECT array(SELECT slot_name::text FROM pg_replication_slots ORDER BY 1)"
+    it.differs("a client that leaves during that wait leaves no slot", server.sql(slots), ["feed", "one"], ["feed", "one", "two"])
+    server.stop(signal.SIGQUIT)
+    it.check("the completed slot survives a crash", "one" in server.start("a", *SETTINGS).sql(slots), True)
 
 
 COMPARED = [held_consumer, consumer_positions, consumer_restart, initial_copy]
