@@ -74,9 +74,6 @@ void contract_replace(uint64 serial, const char *names)
 		acknowledgements_reset(is_synchronous);
 	shared->is_synchronous = is_synchronous;
 	LWLockRelease(shared->lock);
-	ereport(LOG,
-		errmsg("vouch set synchronous_standby_names to '%s'", names),
-		errhidestmt(true));
 }
 
 /* With k=0, the checkpointer's flag would make each commit take SyncRepLock. */

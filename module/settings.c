@@ -137,6 +137,10 @@ static void contract_request_run(const char *text)
 	contract_replace(serial, text);
 	senders_wake(false);
 	reads_update();
+	/* This comes last, because a report processes a pending cancel. */
+	ereport(LOG,
+		errmsg("vouch set synchronous_standby_names to '%s'", text),
+		errhidestmt(true));
 }
 
 void request_run(VariableSetStmt *request)
