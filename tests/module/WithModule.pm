@@ -32,13 +32,6 @@ my $init = \&PostgreSQL::Test::Cluster::init;
 	$node->append_conf('postgresql.conf', $settings);
 };
 
-# Only the agent may call pg_promote().
-my $psql = \&PostgreSQL::Test::Cluster::psql;
-*PostgreSQL::Test::Cluster::psql = sub {
-	local $ENV{PGAPPNAME} = $_[2] =~ /pg_promote/ ? 'vouch' : $ENV{PGAPPNAME};
-	return $psql->(@_);
-};
-
 sub request {
 	my ($node, $sql) = @_;
 
@@ -56,13 +49,27 @@ my $promote = \&PostgreSQL::Test::Cluster::promote;
 
 # A reload does not change the contract, so this requests the value of the files as the agent would.
 my $serial = 0;
-my $reload = \&PostgreSQL::Test::Cluster::reload;
-*PostgreSQL::Test::Cluster::reload = sub {
-	$reload->(@_);
+sub contract_request {
 	$serial++;
 	request($_[0], qq{
 		SELECT format('SET vouch.contract = %L', concat_ws(' ', current_setting('vouch.state')::json->>'run', $serial, setting))
 		FROM pg_file_settings WHERE name = 'synchronous_standby_names' ORDER BY seqno DESC LIMIT 1 \\gexec});
+}
+
+my $reload = \&PostgreSQL::Test::Cluster::reload;
+*PostgreSQL::Test::Cluster::reload = sub {
+	$reload->(@_);
+	contract_request($_[0]);
+};
+
+# Only the agent may call pg_promote().
+my $psql = \&PostgreSQL::Test::Cluster::psql;
+*PostgreSQL::Test::Cluster::psql = sub {
+	local $ENV{PGAPPNAME} = $_[2] =~ /pg_promote/ ? 'vouch' : $ENV{PGAPPNAME};
+	my @result = wantarray ? $psql->(@_) : scalar $psql->(@_);
+
+	contract_request($_[0]) if $_[2] =~ /pg_reload_conf/;
+	return wantarray ? @result : $result[0];
 };
 
 my $update_pid = \&PostgreSQL::Test::Cluster::_update_pid;
