@@ -76,9 +76,10 @@ def silent_host(report: Report) -> None:
         seen = outcomes("/usr/share/java/postgresql.jar", url)
         report.check("with Debian 12's driver, no connection fails", re.fullmatch("S+", seen), seen)
         seen = outcomes(os.environ["SID_JDBC"], url)
-        report.check("with sid's driver, no connection fails after the first success", re.fullmatch("F*S+", seen), seen)
+        # The driver shuffles the hosts, so any connection may be the first to try the silent one. Each retry then has an even chance.
+        report.check("with sid's driver, no connection fails once a retry has succeeded", re.fullmatch("S*F*S+", seen), seen)
         seen = outcomes(os.environ["SID_JDBC"], re.sub("&(loadBalanceHosts|hostRecheckSeconds)=[^&]*", "", url))
-        report.check("control: without the two options, sid's driver keeps failing", not re.fullmatch("F*S+", seen), seen)
+        report.check("control: without the two options, sid's driver keeps failing", not re.fullmatch("S*F*S+", seen), seen)
 
 
 if __name__ == "__main__":
