@@ -26,7 +26,7 @@ my $init = \&PostgreSQL::Test::Cluster::init;
 	my ($node, %options) = @_;
 
 	$init->(@_);
-	my $settings = "shared_preload_libraries = '$library'\nvouch.member_role = member\nvouch.hold_consumers = on\n";
+	my $settings = "shared_preload_libraries = '$library'\nvouch.member_role = member\nvouch.hold_consumers = $ENV{VOUCH_HOLD_CONSUMERS}\n";
 	# The module is passive without WAL senders.
 	$settings .= "wal_level = replica\nmax_wal_senders = 4\n" unless $options{allows_streaming};
 	$node->append_conf('postgresql.conf', $settings);

@@ -26,6 +26,8 @@ OMITTED = {
 }
 # These files also start a server with max_wal_senders = 0.
 PARTLY_PASSIVE = {"recovery/024_archive_recovery", "subscription/001_rep_changes"}
+# This file makes a subscriber its synchronous standby, which no contract does. A held sender would wait for its own acknowledgement.
+WITHOUT_HELD_CONSUMERS = {"subscription/010_truncate"}
 
 
 def source(it: Installation) -> str:
@@ -44,6 +46,7 @@ def file_run(it: Installation, suite: str, name: str, place: str) -> tuple[str, 
         "REGRESS_SHLIB": it.directory + "/regress.so", "enable_injection_points": "no", "with_icu": "no",
         "INITDB_TEMPLATE": f"{it.directory}/{suite}.template",
         "PG_TEST_TIMEOUT_DEFAULT": "15" if f"{suite}/{name}" in DIFFERENCES else "60",
+        "VOUCH_HOLD_CONSUMERS": "off" if f"{suite}/{name}" in WITHOUT_HELD_CONSUMERS else "on",
         "VOUCH_LIBRARY": it.library, "VOUCH_STARTS": place + "/starts"}
     done = subprocess.run(["timeout", "-k", "20", str(TIMEOUT_S), "perl", "-I", it.directory, "-I", "../perl", "-MWithModule", f"t/{name}.pl"],
                           cwd=f"{it.directory}/{suite}", env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
