@@ -73,11 +73,12 @@ def release_time(it: Installation) -> None:
     server, delays = it.server(), []
     for _ in range(11):
         client = Session(server.start("a"))
-        client.send("SELECT clock_timestamp()")
+        client.send("SELECT clock_timestamp(), count(*) FROM t")
         standby = Standby(server, "a")
         lsn, began = standby.flushed(), time.time()
         standby.cursor.send_feedback(write_lsn=lsn, flush_lsn=lsn, force=True)
         delays.append(client.result().timestamp() - began)
         standby.connection.close()
         server.stop()
+    it.check("each measured query was held", min(delays) > 0, True)
     print(f"# release: a held query runs {statistics.median(delays) * 1000:.1f} ms after the acknowledgement (median)")
