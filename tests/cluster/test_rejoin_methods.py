@@ -165,6 +165,29 @@ def on_nodes(report):
         report.check("that re-clone completes", it.becomes(lambda: "either can take over" in Pair(it).status("n2")))
 
 
+def before_first_checkpoint(report):
+    """The primary loses power soon after its promotion, and Pacemaker then starts that server as a standby."""
+    with fresh.fresh_lab("rc", "--frugal", "--stonith-action", "off") as it:
+        token = fresh.scripted(it, "n1", "setup")["word"]
+        for node in "n2", "n3":
+            fresh.join(it, node, token)
+        # These dirty pages spread the next primary's first checkpoint over minutes.
+        it.sql("n1", "create table blocked (i int); create table large as select generate_series(1, 1000000) i")
+        it.wait_for("a standby could take over", lambda: "either can take over" in Pair(it).status("n2"))
+        it.on("n2", "vouch", "--yes", "switchover", "n2", timeout=300)
+        it.wait_for("a standby could take over again", lambda: "either can take over" in Pair(it).status("n2"))
+        report.check("control: the last checkpoint is on the former timeline", it.sql(
+            "n2", "select timeline_id < substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)::int from pg_control_checkpoint()") == "t")
+        Pair(it).diverge("n2")
+        it.wait_for("a standby follows the new primary", lambda: it.streaming("n1") + it.streaming("n3") == 1)
+        it.run("power", "on", "n2")
+        it.wait_for("n2 runs as a diverged standby", lambda: it.runs("n2") and "vouch rejoin" in Pair(it).status("n2"))
+        done = it.on("n2", "vouch", "--yes", "rejoin", "--method=rewind", check=False, timeout=300)
+        report.check("a node that crashed before its first checkpoint is rewound", done.returncode == 0 and
+                     it.becomes(lambda: it.sql("n2", "select count(*) from large") == "1000000"), done.stdout + done.stderr)
+
+
 if __name__ == "__main__":
     sys.exit(main({"in-place": in_place, "killed-of-two": lambda report: killed(report, 2), "killed-of-three": lambda report: killed(report, 3),
-                   "edited": edited, "obstacles": obstacles, "from-standby": from_standby, "on-nodes": on_nodes}))
+                   "edited": edited, "obstacles": obstacles, "from-standby": from_standby, "on-nodes": on_nodes,
+                   "before-first-checkpoint": before_first_checkpoint}))

@@ -10,6 +10,7 @@
 #include "authority/members.h"
 #include "common/file_system.h"
 #include "common/json.h"
+#include "common/log_line.h"
 #include "common/os/paths.h"
 #include "engines/postgresql/server/server.h"
 #include "records/authority/incarnation.h"
@@ -208,6 +209,7 @@ static enum vouch_error_code rewind_run(void *state)
 	/* A partly rewound directory is useless, and a base backup replaces it.
 	 */
 	vouch__call_progress(it->call, "%s", it->error.text);
+	vouch__log(LOG_WARNING, "the rewind failed: %s", it->error.text);
 	VOUCH_COPY(it->how, "copy: the rewind failed");
 	vouch__call_progress(it->call, COPY_LABEL);
 	return copy(it);

@@ -72,13 +72,15 @@ enum vouch_error_code vouch__pg_vacancy_check(const struct vouch_config *config,
 /* pg_rewind takes a standby's minimum recovery point for the end of its WAL,
  * and does nothing unless that point is after the divergence. A delayed standby
  * may not have replayed that far. A server that was stopped during crash
- * recovery has no such point. */
+ * recovery has no such point. Up to version 15, pg_rewind also takes the
+ * timeline from the last checkpoint, which may precede a promotion. */
 static int is_recovered(const struct vouch_pg_control *control,
 			uint64_t fork_lsn)
 {
 	return control->state == VOUCH_PG_SHUT_DOWN ||
 	       (control->state == VOUCH_PG_SHUT_DOWN_IN_RECOVERY &&
-		control->min_recovery_point > fork_lsn);
+		control->min_recovery_point > fork_lsn &&
+		control->min_recovery_timeline <= control->checkpoint_timeline);
 }
 
 /* pg_rewind needs a clean shutdown. So a crashed server is recovered in
