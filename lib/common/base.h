@@ -24,8 +24,8 @@
 
 /* Points `item` at each of the first `count` elements of an array. */
 #define VOUCH_EACH(item, array, count)                                         \
-	for (__typeof__((array)[0]) *item = (array); item < (array) + (count); \
-	     item++)
+	for (__typeof__((array)[0]) *item = (array);                           \
+	     item - (array) < (ptrdiff_t)(count); item++)
 
 /* A list of texts that ends with NULL. It lasts until the end of the block. */
 #define VOUCH_LIST(...) ((const char *const[]){ __VA_ARGS__, NULL })
