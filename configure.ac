@@ -15,6 +15,8 @@ dnl in this tree is then compiled once.
 LT_INIT([disable-static dlopen])
 AC_SYS_LARGEFILE
 AC_PROG_SED
+dnl Python generates the wrappers of lib/engines/postgresql/unprivileged.
+AM_PATH_PYTHON([3.9])
 PKG_PROG_PKG_CONFIG([0.29])
 
 AC_ARG_ENABLE([fatal-warnings],

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "agents/cli/command_table.h"
 #include "common/program.h"
-#include "engines/postgresql/unprivileged.h"
 #include "log/log.h"
 
 int main(int argc, char **argv)
@@ -12,7 +11,6 @@ int main(int argc, char **argv)
 	int first, done;
 
 	vouch__log_open("vouch");
-	vouch__separation_set(VOUCH_SEPARATE_WAL);
 	vouch__environment_tidy();
 	vouch__environment_bound_lookups();
 	decision = cli_options(&cli, argc, argv, &first, &done);

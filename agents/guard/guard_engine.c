@@ -6,8 +6,7 @@
  */
 #include "agents/guard/guard.h"
 #include "common/program.h"
-#include "engines/postgresql/promotion/promotion.h"
-#include "engines/postgresql/server/server.h"
+#include "engines/postgresql/unprivileged.h"
 
 enum { POLL_MS = 20, ELECTION_MS = 5000 };
 

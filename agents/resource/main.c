@@ -8,7 +8,6 @@
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
 #include "common/program.h"
-#include "engines/postgresql/unprivileged.h"
 #include "log/log.h"
 #include "resource/agent.h"
 #include "resource/parameters.h"
@@ -113,16 +112,6 @@ static int agent_load(struct agent *agent, const char *action,
 		return 0;
 	}
 	agent->engine = vouch__engine_find("postgresql");
-	/* Clients wait for the actions in the list, and so for each fork. A
-	 * fork for each query would also make a recurring monitor costly. */
-	vouch__separation_set(
-		strcmp(action, "monitor") == 0 && agent_is_probe()
-			? VOUCH_SEPARATE_QUERIES
-		: vouch__is_one_of(action,
-				   VOUCH_LIST("promote", "demote", "stop",
-					      "notify", "prepare", "crash"))
-			? VOUCH_SEPARATE_CATALOGS
-			: VOUCH_SEPARATE_WAL);
 	agent->policy = agent_policy;
 	agent->give_way = vouch__give_way;
 	if (!may_do_without_libpq(action) &&
@@ -141,6 +130,8 @@ static int agent_load(struct agent *agent, const char *action,
 						action, &error);
 		return 0;
 	}
+	/* A failed monitor or stop would stop a server, or fence its node. */
+	agent->config.may_drop_root = agent_only_stops_or_checks(action);
 	vouch__environment_fit(&agent->config);
 	vouch__members_locate(&agent->config);
 	if (!is_to_leave_alone(agent, action, &error))

@@ -12,8 +12,8 @@
 #include <sys/xattr.h>
 
 #include "common/descriptor.h"
+#include "common/parent_link.h"
 #include "common/privilege.h"
-#include "common/program.h"
 
 /* --- short files ---------------------------------------------------------- */
 
@@ -183,6 +183,40 @@ int vouch__path_is_same(const char *one, const char *other)
 	       strcmp(real[0], real[1]) == 0;
 }
 
+/* Finds the file that `path` leads to, its directory, and its next version. */
+static int paths_find(const char *path, char real[PATH_MAX],
+		      char parent[PATH_MAX], char new[2 * PATH_MAX])
+{
+	return resolve(path, real) && parent_of(real, parent) &&
+	       vouch__build(new, 2 * PATH_MAX, NULL, "%s/.%s.new", parent,
+			    strrchr(real, '/') + 1) == VOUCH_OK;
+}
+
+static enum vouch_error_code owner_set(void *data, struct vouch_error *error)
+{
+	const int *ids = data;
+
+	return fchown(ids[0], (uid_t)ids[1], (gid_t)ids[2]) == 0
+		       ? VOUCH_OK
+		       : failed("change", "the owner", error);
+}
+
+void vouch__whole_owner_keep(uid_t writer, const char *path)
+{
+	char real[PATH_MAX], parent[PATH_MAX], new[2 * PATH_MAX];
+	struct stat old, made;
+	VOUCH_OWNED_FD(fd) = -1;
+
+	/* Without root, the file keeps its writer as its owner. */
+	if (paths_find(path, real, parent, new) && lstat(real, &old) == 0 &&
+	    (fd = open(new, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)) >= 0 &&
+	    fstat(fd, &made) == 0 && S_ISREG(made.st_mode) &&
+	    made.st_uid == writer && made.st_nlink == 1)
+		(void)!vouch__privilege_as_root(
+			owner_set, (int[]){ fd, (int)old.st_uid, (int)old.st_gid },
+			VOUCH_IGNORED);
+}
+
 /* Gives the new file the owner, group and ACL of the one that it replaces, as
  * far as the caller may. A command that root runs may always. */
 static void owner_keep(int fd, const char *path)
@@ -191,18 +225,12 @@ static void owner_keep(int fd, const char *path)
 	char acl[4096];
 	const ssize_t length = getxattr(path, acl_name, acl, sizeof(acl));
 	struct stat old;
-	pid_t child;
 
 	if (length > 0)
 		(void)fsetxattr(fd, acl_name, acl, (size_t)length, 0);
-	if (stat(path, &old) != 0 || fchown(fd, old.st_uid, old.st_gid) == 0)
-		return;
-	child = fork();
-	if (child == 0)
-		_exit(vouch__privilege_raise(VOUCH_IGNORED) != VOUCH_OK ||
-		      fchown(fd, old.st_uid, old.st_gid) != 0);
-	if (child > 0)
-		(void)vouch__program_await(child);
+	if (stat(path, &old) == 0 && fchown(fd, old.st_uid, old.st_gid) != 0 &&
+	    !vouch__parent_request(VOUCH_CHILD_OWNER, 0, path, NULL))
+		vouch__whole_owner_keep(geteuid(), path);
 }
 
 static enum vouch_error_code new_write(const struct vouch_whole_file *file,
@@ -239,7 +267,7 @@ static enum vouch_error_code new_write(const struct vouch_whole_file *file,
 enum vouch_error_code vouch__whole_write(const struct vouch_whole_file *file,
 					 struct vouch_error *error)
 {
-	char real[PATH_MAX], parent[PATH_MAX], new[2 * PATH_MAX + 8],
+	char real[PATH_MAX], parent[PATH_MAX], new[2 * PATH_MAX],
 		aside[VOUCH_ASIDE_SIZE];
 
 	if (!file->text)
@@ -250,8 +278,7 @@ enum vouch_error_code vouch__whole_write(const struct vouch_whole_file *file,
 					file->path);
 	if (vouch__whole_is(file->path, file->text))
 		return VOUCH_OK;
-	if (!resolve(file->path, real) || !parent_of(real, parent) ||
-	    !VOUCH_FITS(new, "%s/.%s.new", parent, strrchr(real, '/') + 1))
+	if (!paths_find(file->path, real, parent, new))
 		return too_long(file->path, error);
 	vouch__path_aside(real, aside);
 	VOUCH_TRY(vouch__path_make(parent, 0755, error));

@@ -45,6 +45,9 @@ struct vouch_whole_file {
 /* The caller frees the result. Returns NULL and sets errno on failure. */
 char *vouch__whole_read(const char *path);
 int vouch__whole_is(const char *path, const char *text);
+/* Is root's part of vouch__whole_write(). It gives the next version of a file
+ * the file's owner, if that version belongs to `writer`. */
+void vouch__whole_owner_keep(uid_t writer, const char *path);
 /* Makes missing directories, too. Writes nothing where the text is there. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__whole_write(const struct vouch_whole_file *file,

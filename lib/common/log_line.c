@@ -4,6 +4,7 @@
 #include <qb/qblog.h>
 
 #include "common/libraries/libraries.h"
+#include "common/parent_link.h"
 
 /* The system log belongs to the whole process. */
 static _Atomic(vouch_log_opener *) opens;
@@ -23,14 +24,18 @@ void vouch__log_line(const char *function, const char *file, int line,
 {
 	const int number = errno;
 	vouch_log_opener *const prepare = opens;
+	char text[2 * VOUCH_PATH_SIZE];
 	va_list values;
 
-	if (prepare)
-		prepare();
 	va_start(values, format);
-	if (VOUCH_LIBQB(qb_log_from_external_source_va))
-		VOUCH_LIBQB(qb_log_from_external_source_va)
-	(function, file, format, (uint8_t)priority, (uint32_t)line, 0, values);
+	(void)vsnprintf(text, sizeof(text), format, values);
 	va_end(values);
+	if (!vouch__parent_request(VOUCH_CHILD_LOG, priority, text, NULL)) {
+		if (prepare)
+			prepare();
+		if (VOUCH_LIBQB(qb_log_from_external_source))
+			VOUCH_LIBQB(qb_log_from_external_source)
+		(function, file, "%s", (uint8_t)priority, (uint32_t)line, 0, text);
+	}
 	errno = number;
 }

@@ -89,14 +89,6 @@ static int streams_take(const struct vouch_program *program)
 	return 1;
 }
 
-static void signals_take(const struct vouch_program *program)
-{
-	if (program->has_session && program->dies_by == 0)
-		vouch__signals_reset();
-	if (program->blocked)
-		(void)sigprocmask(SIG_SETMASK, program->blocked, NULL);
-}
-
 /* A change of identity forgets it, so that it comes after that. */
 static int parent_death_bind(const struct vouch_program *program, pid_t caller)
 {
@@ -147,7 +139,8 @@ _Noreturn static void become(const struct vouch_program *program, int report,
 	    dup3(report, REPORT, O_CLOEXEC) == REPORT &&
 	    (close_range(REPORT + 1, ~0u, 0) == 0 || errno == ENOSYS)) {
 		report = REPORT;
-		signals_take(program);
+		if (program->has_session && program->dies_by == 0)
+			vouch__signals_reset();
 		if (parent_death_bind(program, caller) &&
 		    (!program->prepare || is_awaited(report)))
 			(void)execve(path,

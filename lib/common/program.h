@@ -38,7 +38,6 @@ struct vouch_program {
 	/* The signal that it gets when its caller ends. 0: it goes on; with a
 	 * session of its own it ignores no signal then. */
 	int dies_by;
-	const sigset_t *blocked; /* signals; NULL: those of the caller */
 	/* How a process ends that could not become it. 0: that is an error of
 	 * vouch__program_start(). */
 	int exit_unable;

@@ -9,8 +9,7 @@
 
 #include "authority/pause.h"
 #include "common/privilege.h"
-#include "engines/postgresql/health/health.h"
-#include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/unprivileged.h"
 #include "kernel/decide.h"
 #include "kernel/scratch.h"
 #include "records/history/present_history.h"

@@ -12,14 +12,7 @@
 #include "diagnosis/findings/findings.h"
 #include "common/hooks.h"
 #include "common/host.h"
-#include "engines/postgresql/admin/setup.h"
-#include "engines/postgresql/client/credentials.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/health/health.h"
-#include "engines/postgresql/replication/replication.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/settings.h"
-#include "engines/postgresql/server/waiters.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
@@ -239,6 +232,9 @@ static void primary_query(struct vouch_deadline deadline, struct look *snapshot)
 	if (primary)
 		vouch__pg_wraparound_observe(config, primary, deadline,
 					     &snapshot->wraparound);
+	if (snapshot->wraparound.oldest[VOUCH_PG_XIDS].exists &&
+	    snapshot->wraparound.oldest[VOUCH_PG_MULTIXACTS].exists)
+		snapshot->wraparound.primary = primary;
 	snapshot->scene.has_no_xids =
 		vouch__pg_ids_left(&snapshot->wraparound, VOUCH_PG_XIDS) == 0;
 	vouch__pg_gap_observe(config, primary, deadline,

@@ -251,6 +251,13 @@ static void names_remove(void)
 	}
 }
 
+/* The blackbox is shared memory, and a child may drop root. */
+static void blackbox_leave(void)
+{
+	blackbox_path[0] = '\0';
+	(void)VOUCH_LIBQB(qb_log_ctl)(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_FALSE);
+}
+
 void vouch__log_blackbox(const struct vouch_config *config)
 {
 	log_prepare();
@@ -265,5 +272,6 @@ void vouch__log_blackbox(const struct vouch_config *config)
 				QB_LOG_FILTER_FILE_REGEX,
 				"\\(agents\\|lib/[a-z]*\\)/", LOG_DEBUG);
 	names_remove();
+	(void)pthread_atfork(NULL, NULL, blackbox_leave);
 	watch_signals();
 }

@@ -15,6 +15,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <time.h>
@@ -24,8 +26,10 @@
 enum { TEXT = 128, DESCRIPTION = 64 * 1024 };
 
 static char first[TEXT], then[TEXT];
-static pid_t program; /* its children go on as they are */
-static int armed, seen;
+static pid_t program; /* its children go on, except those for PostgreSQL */
+static struct {
+	int armed, seen;
+} unarmed, *progress = &unarmed;
 
 ssize_t pwrite(int fd, const void *data, size_t length, off_t offset);
 ssize_t pwrite64(int fd, const void *data, size_t length, off64_t offset);
@@ -40,7 +44,11 @@ __attribute__((constructor)) static void arm(void)
 
 	if (!file)
 		return;
-	armed = fgets(first, sizeof(first), file) != NULL;
+	progress = mmap(NULL, sizeof(*progress), PROT_READ | PROT_WRITE,
+			MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (progress == MAP_FAILED)
+		abort();
+	progress->armed = fgets(first, sizeof(first), file) != NULL;
 	if (!fgets(then, sizeof(then), file))
 		then[0] = '\0';
 	first[strcspn(first, "\n")] = '\0';
@@ -54,7 +62,7 @@ static void stop(void)
 	const struct timespec pause = { .tv_nsec = 20 * 1000 * 1000 };
 	FILE *file = fopen(PLACE "here.new", "w");
 
-	armed = 0;
+	progress->armed = 0;
 	if (!file)
 		abort();
 	(void)fprintf(file, "%d\n", (int)program);
@@ -64,21 +72,30 @@ static void stop(void)
 		(void)nanosleep(&pause, NULL);
 }
 
+static int is_of_program(void)
+{
+	char name[16] = "";
+
+	(void)prctl(PR_GET_NAME, name);
+	return getpid() == program ||
+	       (getppid() == program && strcmp(name, "vouch-engine") == 0);
+}
+
 static void look(const char *what, const void *data, size_t length)
 {
 	char text[DESCRIPTION];
-	const char *wanted = seen ? then : first;
+	const char *wanted = progress->seen ? then : first;
 	int used;
 
-	if (!armed || getpid() != program)
+	if (!progress->armed || !is_of_program())
 		return;
 	used = snprintf(text, sizeof(text), "%s %.*s", what,
 			(int)(length < DESCRIPTION ? length : DESCRIPTION),
 			data ? (const char *)data : "");
 	if (used < 0 || !strstr(text, wanted))
 		return;
-	if (!seen && then[0]) {
-		seen = 1;
+	if (!progress->seen && then[0]) {
+		progress->seen = 1;
 		return;
 	}
 	stop();

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Root acts on nothing that the database's user can write. That user is
- * "nobody" here, and each test has a process of its own. */
+/* Root acts on nothing that the database's user can write. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,10 +7,8 @@
 
 #include <cmocka.h>
 #include <fcntl.h>
-#include <pwd.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #include "common/file_system.h"
 #include "common/privilege.h"
@@ -20,43 +17,16 @@
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
-#include "engines/postgresql/unprivileged.h"
+#include "tests/unit/root_fixture.h"
 
-#define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
-WRAPPED(fork);
 WRAPPED(vouch__program_start);
 WRAPPED(vouch__short_of_process);
 WRAPPED(vouch__pg_processes_observe);
-__typeof__(vouch__unprivileged_local_observe) __wrap_vouch__pg_local_observe;
 
-enum { OTHER_GROUP = 12345, OTHER_DESCRIPTOR = 20 };
+enum { OTHER_GROUP = 12345 };
 
-static struct vouch_config config = { .system_user = "nobody",
-				      .pgdata = "/tmp/vouch-root-XXXXXX" };
-static int cannot_fork, is_killed, has_service;
+static int has_service;
 static char command[256];
-
-pid_t __wrap_fork(void)
-{
-	errno = EAGAIN;
-	return cannot_fork ? -1 : __real_fork();
-}
-
-/* This parser reports what it may do, and leaves every field out of bounds. */
-enum vouch_error_code __wrap_vouch__pg_local_observe(
-	const struct vouch_config *unused, struct vouch_deadline deadline,
-	struct vouch_local *local, struct vouch_error *error)
-{
-	(void)unused, (void)deadline;
-	if (is_killed)
-		(void)raise(SIGKILL);
-	memset(local, 'x', sizeof(*local));
-	memset(error->text, 'x', sizeof(error->text));
-	local->timeline = vouch__privilege_was_root(NULL) == VOUCH_OK;
-	local->position = fcntl(OTHER_DESCRIPTOR, F_GETFD) >= 0;
-	local->epoch = getgid();
-	return VOUCH_E_BUSY;
-}
 
 enum vouch_error_code
 __wrap_vouch__pg_processes_observe(const struct vouch_config *of,
@@ -86,71 +56,6 @@ int __wrap_vouch__program_start(const struct vouch_program *program,
 		vouch__append(command, sizeof(command), " ", "%s",
 			      program->argv[i]);
 	return ENOENT;
-}
-
-static enum vouch_error_code observe(struct vouch_local *local,
-				     struct vouch_error *error)
-{
-	assert_int_equal(dup2(STDERR_FILENO, OTHER_DESCRIPTOR),
-			 OTHER_DESCRIPTOR);
-	assert_int_equal(vouch__privilege_lower(&config, NULL), VOUCH_OK);
-	return vouch__engine_find("postgresql")
-		->local_observe(&config, vouch__deadline_in(60000), local,
-				error);
-}
-
-static void a_parser_cannot_regain_root(void)
-{
-	struct vouch_local local;
-	struct vouch_error error;
-
-	assert_int_equal(observe(&local, &error), VOUCH_E_BUSY);
-	assert_true(local.timeline && local.position); /* the control */
-	vouch__separation_set(VOUCH_SEPARATE_QUERIES);
-	assert_int_equal(observe(&local, &error), VOUCH_E_BUSY);
-	assert_false(local.timeline || local.position);
-	assert_int_equal(local.epoch, config.gid);
-	assert_int_equal(local.state, VOUCH_RUN_UNKNOWN);
-	assert_int_equal(local.stream_count, 0);
-	assert_int_equal(strlen(local.damage), sizeof(local.damage) - 1);
-	assert_int_equal(strlen(error.text), sizeof(error.text) - 1);
-	assert_int_equal(vouch__privilege_was_root(NULL), VOUCH_OK);
-}
-
-static void a_killed_parser_has_no_result(void)
-{
-	struct vouch_local local = { .state = VOUCH_RUN_STOPPED };
-	struct vouch_error error;
-
-	is_killed = 1;
-	vouch__separation_set(VOUCH_SEPARATE_QUERIES);
-	assert_int_equal(observe(&local, &error), VOUCH_E_ENGINE);
-	assert_int_equal(local.state, VOUCH_RUN_UNKNOWN);
-	assert_non_null(strstr(error.text, "terminated"));
-}
-
-static void a_monitor_that_cannot_fork_drops_root(void)
-{
-	struct vouch_local local;
-	struct vouch_error error;
-
-	cannot_fork = 1;
-	vouch__separation_set(VOUCH_SEPARATE_QUERIES);
-	assert_int_equal(observe(&local, &error), VOUCH_E_BUSY);
-	assert_false(local.timeline);
-}
-
-static void an_unchecked_directory_counts_as_missing(void)
-{
-	struct vouch_lack lack;
-
-	cannot_fork = 1;
-	vouch__separation_set(VOUCH_SEPARATE_WAL);
-	assert_int_equal(vouch__privilege_lower(&config, NULL), VOUCH_OK);
-	assert_true(
-		vouch__engine_find("postgresql")
-			->lacks(&config, vouch__deadline_in(60000), 0, &lack));
-	assert_string_equal(lack.place, "");
 }
 
 static struct stat given(const char *ownership)
@@ -238,51 +143,15 @@ static void each_wait_has_a_deadline(void)
 		VOUCH_E_TIMEOUT);
 }
 
-static void run(void **state)
-{
-	int status;
-
-	if (getuid() != 0)
-		skip();
-	if (fork() == 0) {
-		(void)setenv("CMOCKA_TEST_ABORT", "1", 1);
-		(void)alarm(120);
-		(*(void (**)(void)) * state)();
-		_exit(0);
-	}
-	assert_true(wait(&status) > 0);
-	assert_int_equal(status, 0);
-}
-
-#define TEST(function)                                                         \
-	{                                                                      \
-		.name = #function, .test_func = run,                           \
-		.initial_state = (void (*[])(void))                            \
-		{                                                              \
-			function                                               \
-		}                                                              \
-	}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(a_parser_cannot_regain_root),
-		TEST(a_killed_parser_has_no_result),
-		TEST(a_monitor_that_cannot_fork_drops_root),
-		TEST(an_unchecked_directory_counts_as_missing),
 		TEST(no_file_gets_a_third_owner),
 		TEST(a_unit_is_no_option),
 		TEST(a_server_in_a_chroot_is_not_ours),
 		TEST(each_wait_has_a_deadline),
 	};
-	const struct passwd *user = getpwnam(config.system_user);
-	int failed;
 
-	if (!user || !mkdtemp(config.pgdata) || chdir(config.pgdata) != 0 ||
-	    (getuid() == 0 && chown(".", user->pw_uid, user->pw_gid) != 0))
-		return 1;
-	config.uid = user->pw_uid;
-	config.gid = user->pw_gid;
-	failed = cmocka_run_group_tests(tests, NULL, NULL);
-	return rmdir(config.pgdata) != 0 || failed;
+	return fixture_begin() ||
+	       fixture_end(cmocka_run_group_tests(tests, NULL, NULL));
 }

@@ -5,8 +5,7 @@
 
 #include "authority/receipts.h"
 #include "commands/members.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/sites/sites.h"

@@ -4,7 +4,7 @@
 
 #include "commands/leave/leave_run.h"
 #include "common/json.h"
-#include "engines/postgresql/service/service.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/operator_records.h"
 #include "summary/phrases.h"
 

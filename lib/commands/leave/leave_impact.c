@@ -3,10 +3,7 @@
  * objects and slots. */
 #include "commands/leave/leave_run.h"
 
-#include "engines/postgresql/archive/archive.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/replication/replication.h"
-#include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/unprivileged.h"
 
 enum { FIND_MS = 30000 };
 

@@ -7,7 +7,7 @@
 #include "commands/new_history/new_history.h"
 #include "commands/data_loss.h"
 #include "commands/progress_wait.h"
-#include "engines/postgresql/wal/wal.h"
+#include "engines/postgresql/unprivileged.h"
 #include "kernel/scratch.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"

@@ -5,7 +5,7 @@
  * node. */
 #include "cluster/administration.h"
 #include "commands/new_history/upgrading.h"
-#include "engines/postgresql/archive/archive.h"
+#include "engines/postgresql/unprivileged.h"
 
 /* --- cancelling an upgrade whose new version never ran -------------------- */
 

@@ -6,7 +6,7 @@
  * old cluster after its stop, so an interrupted conversion starts over.
  */
 #include "commands/new_history/upgrading.h"
-#include "engines/postgresql/admin/upgrade.h"
+#include "engines/postgresql/unprivileged.h"
 
 /* --- before the stop ------------------------------------------------------ */
 

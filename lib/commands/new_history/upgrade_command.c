@@ -2,6 +2,7 @@
 /* What the three forms of vouch upgrade-postgresql share: the questions to the
  * other nodes, the switch to a version, and the resource's parameters. */
 #include "commands/new_history/upgrading.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
 #include "records/sites/sites.h"

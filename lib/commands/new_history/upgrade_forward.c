@@ -2,7 +2,7 @@
 /* The steps of an upgrade to a new major version. Rules 751 and 754 prove that
  * no acknowledged commit is lost (P6-S1). */
 #include "commands/new_history/upgrading.h"
-#include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/history/present_history.h"
 
 /* --- the conversion ------------------------------------------------------- */

@@ -6,9 +6,7 @@
 #include "commands/layout.h"
 #include "common/file_system.h"
 #include "common/json.h"
-#include "engines/postgresql/admin/upgrade_settings.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/inventory/inventory.h"
+#include "engines/postgresql/unprivileged.h"
 
 /* --- the changes ---------------------------------------------------------- */
 

@@ -9,9 +9,8 @@
  * 17 on pg_upgrade migrates the slots, and accepts no unconfirmed change.
  */
 #include "commands/new_history/upgrading.h"
-#include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/inventory/inventory.h"
+#include "engines/postgresql/unprivileged.h"
 
 /* Consumers usually report their position every 10 seconds. */
 enum { CATCH_UP_MS = 25000, MIGRATES_SINCE = 17 };

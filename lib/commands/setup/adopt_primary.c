@@ -7,8 +7,7 @@
 #include "authority/begin_history.h"
 #include "commands/members.h"
 #include "common/config.h"
-#include "engines/postgresql/checks/checks.h"
-#include "engines/postgresql/inventory/inventory.h"
+#include "engines/postgresql/unprivileged.h"
 #include "storage/state_file.h"
 #include "summary/phrases.h"
 

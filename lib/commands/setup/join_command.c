@@ -7,9 +7,7 @@
 #include <sys/stat.h>
 
 #include "common/privilege.h"
-#include "engines/postgresql/client/credentials.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/unprivileged.h"
 #include "storage/state_file.h"
 
 /* No message repeats the argument, because it may be the join token. */

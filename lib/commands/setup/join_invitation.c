@@ -16,9 +16,7 @@
 
 #include "common/json.h"
 #include "common/privilege.h"
-#include "engines/postgresql/client/credentials.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/inventory/collectors.h"
+#include "engines/postgresql/unprivileged.h"
 #include "storage/state_files.h"
 
 /* clang-format off */
@@ -83,28 +81,21 @@ enum join_class join_class_of(const struct vouch_item *file)
 	return JOIN_SOFTWARE;
 }
 
+/* The plan has warned of a database that accepts no connection. */
 static enum vouch_error_code database_ask(struct setup_run *it,
 					  const char *name,
 					  struct vouch_inventory *needs)
 {
-	VOUCH_PG_CONNECTION(connection);
-	struct vouch_collection database = { .config = it->config,
-					     .deadline = setup_soon(),
-					     .inventory = needs,
-					     .error = &it->error };
-	const int is_own = strcmp(name, it->config->database) == 0;
-	enum vouch_error_code code = vouch__pg_connect_database(
-		it->config, name, database.deadline, &connection, &it->error);
-
-	/* The plan has warned of a database that lets nobody in. */
-	if (code != VOUCH_OK)
-		return is_own ? code : VOUCH_OK;
-	database.connection = connection;
-	VOUCH_TRY(vouch__list_rows(&database, VOUCH_ITEM_FILE, software));
-	VOUCH_TRY(vouch__list_rows(&database, VOUCH_ITEM_SETTING, locales));
-	return is_own ? vouch__list_rows(&database, VOUCH_ITEM_TABLESPACE,
-					 sizes)
-		      : VOUCH_OK;
+	VOUCH_TRY(vouch__inventory_query(it->config, name, VOUCH_ITEM_FILE,
+					 software, setup_soon(), needs,
+					 &it->error));
+	VOUCH_TRY(vouch__inventory_query(it->config, name, VOUCH_ITEM_SETTING,
+					 locales, setup_soon(), needs,
+					 &it->error));
+	if (strcmp(name, it->config->database) != 0)
+		return VOUCH_OK;
+	return vouch__inventory_query(it->config, name, VOUCH_ITEM_TABLESPACE,
+				      sizes, setup_soon(), needs, &it->error);
 }
 
 static int is_in_data_directory(const struct vouch_config *config,

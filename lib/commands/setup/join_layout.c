@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 
 #include "common/json.h"
-#include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/ownership.h"
+#include "engines/postgresql/unprivileged.h"
 
 #define WAL "pg_wal"
 /* The detail of pg_wal's link once the old data directory has a copy of its

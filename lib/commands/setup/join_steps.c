@@ -4,10 +4,7 @@
 #include "commands/setup/setup_run.h"
 
 #include "commands/members.h"
-#include "engines/postgresql/client/credentials.h"
-#include "engines/postgresql/files/draft.h"
-#include "engines/postgresql/rejoin/rejoin.h"
-#include "engines/postgresql/server/process.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/history/present_history.h"

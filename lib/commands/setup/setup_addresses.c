@@ -7,7 +7,7 @@
 #include <net/if.h>
 
 #include "commands/members.h"
-#include "engines/postgresql/client/client.h"
+#include "engines/postgresql/unprivileged.h"
 
 #define AGENT VOUCH_OCFDIR "/../heartbeat/IPaddr2"
 
@@ -93,15 +93,16 @@ static int knock(const union endpoint *address)
 static enum vouch_error_code listening_check(struct setup_run *it,
 					     const char *ip)
 {
-	VOUCH_PG_RESULT(result);
+	VOUCH_INVENTORY(result);
 	const char *list;
 
 	if (!it->seen.answers ||
 	    (!it->is_begun && strstr(it->seen.lacking, "listen_addresses")))
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__pg_ask(it->config, NULL, "SHOW listen_addresses",
-				setup_soon(), &result, &it->error));
-	list = PQgetvalue(result, 0, 0);
+	VOUCH_TRY(vouch__inventory_query(
+		it->config, it->config->database, VOUCH_ITEM_SETTING,
+		"SHOW listen_addresses", setup_soon(), &result, &it->error));
+	list = result.count == 1 ? result.items[0].name : "";
 	if (vouch__list_has(list, ", ", "*") ||
 	    vouch__list_has(list, ", ", strchr(ip, ':') ? "::" : "0.0.0.0"))
 		return VOUCH_OK;

@@ -6,7 +6,7 @@
 
 #include "commands/members.h"
 #include "diagnosis/reports.h"
-#include "engines/postgresql/client/credentials.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/peers/member_lists.h"
 
 enum { ELIGIBILITY_MINUTES = 5, OVERLOOKED_MS = 30000, FIRST_PROMOTION = 2 };

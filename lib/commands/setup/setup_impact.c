@@ -6,12 +6,7 @@
 #include "commands/setup/setup_run.h"
 
 #include "commands/members.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/inventory/inventory.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/server.h"
-#include "engines/postgresql/server/settings.h"
-#include "engines/postgresql/service/service.h"
+#include "engines/postgresql/unprivileged.h"
 
 /* Returns true if the packages' service of that name runs this server. */
 static int runs_server(const struct vouch_config *config, const char *service)
@@ -123,11 +118,10 @@ static void logical_slot_name(struct setup_run *it, const char *name,
 				   "in PostgreSQL 17 and later.");
 }
 
-static enum vouch_error_code finding_name(void *data, const char *topic,
-					  const char *name, const char *value)
+static enum vouch_error_code finding_name(struct setup_run *it,
+					  const char *topic, const char *name,
+					  const char *value)
 {
-	struct setup_run *it = data;
-
 	if (IS("replaced") && setup_is_due(it, setup_settings_are_due))
 		impact_changes(&it->impact, VOUCH_ITEM_SETTING, name,
 			       "The new line in postgresql.conf replaces %s = "
@@ -171,6 +165,7 @@ static enum vouch_error_code finding_name(void *data, const char *topic,
 
 static enum vouch_error_code findings_name(struct setup_run *it)
 {
+	VOUCH_INVENTORY(findings);
 	const struct vouch_config *config = it->config;
 	const uint64_t room_mb = vouch__pg_wal_room_mb(config);
 	char limit[VOUCH_NAME_SIZE] = "";
@@ -197,8 +192,11 @@ static enum vouch_error_code findings_name(struct setup_run *it)
 			"invalidated. A standby that is offline can then "
 			"fill the disk with WAL. Set a limit that is large "
 			"enough for your slots.");
-	return vouch__pg_findings_list(config, setup_soon(), finding_name, it,
-				       &it->error);
+	VOUCH_TRY(vouch__pg_findings_list(config, setup_soon(), &findings,
+					  &it->error));
+	VOUCH_EACH (one, findings.items, findings.count)
+		VOUCH_TRY(finding_name(it, one->detail, one->name, one->value));
+	return VOUCH_OK;
 }
 
 /* Any join may hand over while this command runs. overrides_name() names the

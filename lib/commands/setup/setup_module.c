@@ -2,6 +2,7 @@
 /* This file turns the server module on for a new cluster, and checks that a
  * joining node has it. */
 #include "commands/setup/setup_run.h"
+#include "engines/postgresql/unprivileged.h"
 
 /* An adopted database keeps the behaviour that its clients know. */
 static enum vouch_error_code default_put(struct setup_run *it, const char *key,

@@ -11,11 +11,8 @@
 #include "commands/site/site.h"
 #include "common/privilege.h"
 #include "common/program.h"
-#include "engines/postgresql/checks/checks.h"
-#include "engines/postgresql/server/server.h"
-#include "engines/postgresql/server/settings.h"
-#include "engines/postgresql/service/service.h"
 #include "engines/postgresql/service/systemd.h"
+#include "engines/postgresql/unprivileged.h"
 
 enum { RELOAD_MS = 15000, STOP_MS = 30 * 60000, START_MINUTES = 7 * 24 * 60 };
 

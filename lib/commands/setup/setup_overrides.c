@@ -7,10 +7,7 @@
 #include <envz.h>
 
 #include "common/file_system.h"
-#include "engines/postgresql/checks/backup_tools.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/settings.h"
-#include "engines/postgresql/service/service.h"
+#include "engines/postgresql/unprivileged.h"
 
 #define WHEN "Under vouch, "
 #define SYNC_NAMES "synchronous_standby_names"

@@ -9,7 +9,7 @@
 #include "authority/members.h"
 #include "common/os/ping.h"
 #include "common/privilege.h"
-#include "engines/postgresql/health/health.h"
+#include "engines/postgresql/unprivileged.h"
 
 int setup_password_read(const struct setup_run *it,
 			char password[VOUCH_PG_PASSWORD_SIZE])

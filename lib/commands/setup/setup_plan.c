@@ -8,7 +8,7 @@
 #include "authority/members.h"
 #include "commands/connecting.h"
 #include "common/privilege.h"
-#include "engines/postgresql/checks/known_bugs.h"
+#include "engines/postgresql/unprivileged.h"
 #include "storage/state_file.h"
 
 int setup_is_due(struct setup_run *it, setup_due *is_due)

@@ -5,6 +5,7 @@
 
 #include <signal.h>
 
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/marker.h"
 
 static enum vouch_error_code cluster_review(struct setup_run *it)

@@ -6,6 +6,7 @@
 
 #include "commands/site/site.h"
 #include "diagnosis/sites/site_view.h"
+#include "engines/postgresql/unprivileged.h"
 #include "standby/rejoin.h"
 
 #define LETTERS                                                                \

@@ -9,6 +9,7 @@
 #include "commands/members.h"
 #include "common/host.h"
 #include "common/privilege.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
 #include "summary/obstacle_text.h"
 

@@ -4,7 +4,7 @@
 #include "authority/receipts.h"
 #include "commands/members.h"
 #include "commands/site/site.h"
-#include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/unprivileged.h"
 #include "explain/phrase.h"
 #include "kernel/decide.h"
 #include "kernel/rules.h"

@@ -3,7 +3,7 @@
 #include "diagnosis/history/history.h"
 
 #include "common/json.h"
-#include "engines/postgresql/health/health.h"
+#include "engines/postgresql/unprivileged.h"
 #include "kernel/rules.h"
 #include "records/authority/operator_records.h"
 #include "records/context.h"

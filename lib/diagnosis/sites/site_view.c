@@ -4,7 +4,7 @@
 #include <pthread.h>
 
 #include "authority/site_handover.h"
-#include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/unprivileged.h"
 #include "records/peers/testimony.h"
 #include "records/sites/site_state.h"
 #include "storage/state_file.h"

@@ -1,27 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file fills the engine's table with the functions for PostgreSQL. */
 #include "engines/engine_admin.h"
-#include "engines/postgresql/admin/upgrade_settings.h"
-#include "engines/postgresql/archive/archive.h"
-#include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/client/credentials.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/files/draft.h"
-#include "engines/postgresql/health/health.h"
-#include "engines/postgresql/module/module.h"
-#include "engines/postgresql/promotion/promotion.h"
-#include "engines/postgresql/replication/replication.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/server.h"
-#include "engines/postgresql/server/settings.h"
-#include "engines/postgresql/service/service.h"
-#include "engines/postgresql/unopened/unopened.h"
 #include "engines/postgresql/unprivileged.h"
-#include "engines/postgresql/wal/numbering.h"
-#include "engines/postgresql/wal/wal.h"
 
-#define ENTRY(level, result, name, ...) .name = vouch__unprivileged_##name,
 static const struct vouch_engine postgresql = {
 	.name = "postgresql",
 	.refuses_reads = 1,
@@ -90,7 +72,48 @@ static const struct vouch_engine postgresql = {
 	.upgrade_place_make = vouch__pg_upgrade_place_make,
 	.upgrade_remove = vouch__pg_upgrade_remove,
 	.service_move = vouch__pg_service_move,
-	VOUCH_PG_UNPRIVILEGED(ENTRY)
+	.unopened_observe = vouch__pg_unopened_observe,
+	.tail_observe = vouch__pg_tail_observe,
+	.record_observe = vouch__pg_record_observe,
+	.breaks_off = vouch__pg_breaks_off,
+	.has_part = vouch__pg_has_part,
+	.whole_observe = vouch__pg_whole_observe,
+	.directory_observe = vouch__pg_directory_observe,
+	.directory_glance = vouch__pg_directory_glance,
+	.wal_checksum = vouch__pg_wal_checksum,
+	.lacks = vouch__pg_lacks,
+	.backlog_process = vouch__pg_backlog_process,
+	.local_observe = vouch__pg_local_observe,
+	.pins_observe = vouch__pg_pins_observe,
+	.listens = vouch__pg_listens,
+	.probe = vouch__pg_probe,
+	.records_observe = vouch__pg_records_observe,
+	.run_observe = vouch__pg_run_observe,
+	.times_observe = vouch__pg_times_observe,
+	.text_order_observe = vouch__pg_text_order_observe,
+	.refusal_observe = vouch__pg_refusal_observe,
+	.same_log = vouch__pg_same_log,
+	.admit = vouch__pg_admit,
+	.contract_disown = vouch__pg_contract_disown,
+	.rights_renew = vouch__pg_rights_renew,
+	.feedback_find = vouch__pg_feedback_find,
+	.feedback_clear = vouch__pg_feedback_clear,
+	.wal_bound = vouch__pg_wal_bound,
+	.follow = vouch__pg_follow,
+	.relay_follow = vouch__pg_relay_follow,
+	.disconnect = vouch__pg_disconnect,
+	.heard = vouch__pg_heard,
+	.hears = vouch__pg_hears,
+	.receives = vouch__pg_receives,
+	.draws_names = vouch__pg_draws_names,
+	.is_delayed = vouch__pg_is_delayed,
+	.delay_return = vouch__pg_delay_return,
+	.slots_prepare = vouch__pg_slots_prepare,
+	.histories_copy = vouch__pg_histories_copy,
+	.clients_refuse = vouch__pg_clients_refuse,
+	.clients_admit = vouch__pg_clients_admit,
+	.module_observe = vouch__pg_module_observe,
+	.reads_release = vouch__pg_reads_release,
 };
 
 const struct vouch_engine *vouch__engine_find(const char *name)

@@ -2,14 +2,7 @@
 /* This file fills the engine's second table with the functions for PostgreSQL.
  */
 #include "engines/engine_admin.h"
-#include "engines/postgresql/archive/archive.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/files/ownership.h"
-#include "engines/postgresql/files/tree.h"
-#include "engines/postgresql/replication/policy_queries.h"
-#include "engines/postgresql/replication/replication.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/server.h"
+#include "engines/postgresql/unprivileged.h"
 
 const struct vouch_engine_admin vouch__pg_admin = {
 	.contract_write = vouch__pg_contract_write,

@@ -8,6 +8,7 @@
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
 #include "common/program.h"
+#include "engines/postgresql/unprivileged/child.h"
 #include "machine/internal.h"
 
 /* --- the environment ------------------------------------------------------ */
@@ -281,6 +282,17 @@ SIM_REPLACE(enum vouch_error_code, vouch__privilege_was_root)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_PERMISSION,
 				"only root can connect to the cluster daemons");
+}
+
+/* The simulated engine parses nothing, and so needs no child. */
+SIM_REPLACE(int, vouch__child_run)(struct vouch_child_call *call)
+{
+	void *arguments[VOUCH_CALL_ARGUMENTS];
+
+	for (int i = 0; i < VOUCH_CALL_ARGUMENTS; i++)
+		arguments[i] = call->arguments[i].pointer;
+	call->run(arguments, NULL);
+	return 1;
 }
 
 SIM_REPLACE(enum vouch_error_code, vouch__privilege_raise)

@@ -264,7 +264,7 @@ static enum vouch_error_code needs_query(const struct vouch_config *config,
 
 enum vouch_error_code vouch__pg_findings_list(const struct vouch_config *config,
 					      struct vouch_deadline deadline,
-					      vouch_pg_found *found, void *data,
+					      struct vouch_inventory *found,
 					      struct vouch_error *error)
 {
 	VOUCH_PG_CONNECTION(connection);
@@ -275,9 +275,11 @@ enum vouch_error_code vouch__pg_findings_list(const struct vouch_config *config,
 	VOUCH_TRY(ask(config, connection, findings_question, deadline, &result,
 		      error));
 	for (int i = 0; i < PQntuples(result); i++)
-		VOUCH_TRY(found(data, PQgetvalue(result, i, 0),
-				PQgetvalue(result, i, 1),
-				PQgetvalue(result, i, 2)));
+		if (!vouch__inventory_add(found, VOUCH_ITEM_SETTING,
+					  PQgetvalue(result, i, 1),
+					  PQgetvalue(result, i, 2),
+					  PQgetvalue(result, i, 0)))
+			return VOUCH_NO_MEMORY(error);
 	return VOUCH_OK;
 }
 

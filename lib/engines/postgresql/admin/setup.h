@@ -184,9 +184,9 @@ vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
  * way. Only the program vouch has this. */
 
 /*
- * Calls `found` for each finding, until it returns an error. The findings are:
+ * Adds an item of the kind SETTING for each finding. The findings are:
  *
- *   topic            name          value
+ *   detail           name          value
  *   closed-database  the database
  *   schema           the database
  *   slot-name        the slot
@@ -200,13 +200,9 @@ vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
  *   logical-slot     the slot      "copyable" from PostgreSQL 17 on
  *   stderr           (the server log goes to its standard error)
  */
-typedef enum vouch_error_code vouch_pg_found(void *data, const char *topic,
-					     const char *name,
-					     const char *value);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_findings_list(const struct vouch_config *config,
-			struct vouch_deadline deadline, vouch_pg_found *found,
-			void *data, struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_findings_list(
+	const struct vouch_config *config, struct vouch_deadline deadline,
+	struct vouch_inventory *found, struct vouch_error *error);
 
 /* The free space for WAL, in MB. Returns UINT64_MAX if it is unknown. */
 uint64_t vouch__pg_wal_room_mb(const struct vouch_config *config);

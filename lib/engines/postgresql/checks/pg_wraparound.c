@@ -115,9 +115,6 @@ void vouch__pg_wraparound_observe(const struct vouch_config *config,
 			row_read(result, row, &wraparound->oldest[kind]);
 	member_name(config, &wraparound->oldest[VOUCH_PG_MEMBER_QUERY]);
 	member_name(config, &wraparound->oldest[VOUCH_PG_MEMBER_SLOT]);
-	if (wraparound->oldest[VOUCH_PG_XIDS].exists &&
-	    wraparound->oldest[VOUCH_PG_MULTIXACTS].exists)
-		wraparound->primary = primary;
 }
 
 int64_t vouch__pg_ids_left(const struct vouch_pg_wraparound *wraparound,

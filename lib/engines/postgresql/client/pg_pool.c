@@ -6,6 +6,7 @@
 
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
+#include "engines/postgresql/unprivileged/child.h"
 
 enum { KEPT_MAX = VOUCH_NODES_MAX + 1 };
 
@@ -22,6 +23,8 @@ struct vouch_pool {
 	pid_t process; /* that owns the connections */
 	PGconn *connections[KEPT_MAX];
 	struct place places[KEPT_MAX];
+	/* A process that can regain root keeps children instead. */
+	_Atomic(struct vouch_child *) children[KEPT_MAX];
 };
 
 /* Each thread has its own pool, unless it joined that of its creator. So two
@@ -54,8 +57,10 @@ void vouch__pg_questions_end(void)
 	if (scopes == 0 || --scopes > 0 || !pool)
 		return;
 	parents_forget();
-	for (size_t i = 0; i < KEPT_MAX; i++)
+	for (size_t i = 0; i < KEPT_MAX; i++) {
 		vouch__pg_close(&pool->connections[i]);
+		vouch__child_end(pool->children[i]);
+	}
 	free(pool);
 	pool = NULL;
 }
@@ -65,11 +70,16 @@ struct vouch_pool *vouch__questions_pool(void)
 	return pool;
 }
 
+_Atomic(struct vouch_child *) *vouch__pool_child(size_t index)
+{
+	return pool ? &pool->children[index] : NULL;
+}
+
 /* The thread never ends this scope, so only its creator frees the pool.
  * With NULL, each query has a connection of its own. */
 void vouch__questions_join(struct vouch_pool *shared)
 {
-	if (scopes > 0 && shared)
+	if (scopes > 0)
 		return;
 	pool = shared;
 	scopes = 1;

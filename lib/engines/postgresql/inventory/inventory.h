@@ -141,6 +141,15 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__inventory_take(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	struct vouch_inventory *inventory, struct vouch_error *error);
 
+/* Adds an item for each row of a query with up to four columns: name, value,
+ * detail and bytes. A database other than vouch's may refuse the connection,
+ * and then adds nothing. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__inventory_query(
+	const struct vouch_config *config, const char *database,
+	enum vouch_item_kind kind, const char *query,
+	struct vouch_deadline deadline, struct vouch_inventory *inventory,
+	struct vouch_error *error);
+
 /*
  * The files that a server's configuration names. The configuration files are
  * parsed, because the server may be stopped, and because its views leave

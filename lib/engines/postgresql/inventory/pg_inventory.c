@@ -370,3 +370,23 @@ void vouch__inventory_free(struct vouch_inventory *inventory)
 	free(inventory->items);
 	memset(inventory, 0, sizeof(*inventory));
 }
+
+enum vouch_error_code vouch__inventory_query(
+	const struct vouch_config *config, const char *database,
+	enum vouch_item_kind kind, const char *query,
+	struct vouch_deadline deadline, struct vouch_inventory *inventory,
+	struct vouch_error *error)
+{
+	struct vouch_collection rows = { config, NULL, deadline, inventory,
+					 error };
+	VOUCH_PG_CONNECTION(connection);
+
+	if (strcmp(database, config->database) == 0)
+		VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection,
+						  NULL, error));
+	else if (vouch__pg_connect_database(config, database, deadline,
+					    &connection, error) != VOUCH_OK)
+		return VOUCH_OK;
+	rows.connection = connection;
+	return vouch__list_rows(&rows, kind, query);
+}

@@ -209,23 +209,32 @@ static int table_compare(const void *one, const void *other)
 	return order != 0 ? order : strcmp(a->times.first, b->times.first);
 }
 
-enum vouch_error_code
-vouch__pg_branch_read(const struct vouch_config *config,
-		      const struct vouch_directory *directory,
-		      uint64_t fork_lsn, struct vouch_diverged *branch,
-		      struct vouch_error *error)
+int vouch__pg_branch_log_make(struct vouch_diverged *branch)
 {
-	struct vouch_branch_log *log = calloc(1, sizeof(*log));
+	branch->log = calloc(1, sizeof(*branch->log));
+	if (branch->log)
+		branch->log->wal.fd = branch->log->wal.directory = -1;
+	return branch->log != NULL;
+}
 
-	*branch = (struct vouch_diverged){ .log = log };
-	if (!log)
+static enum vouch_error_code branch_read(const struct vouch_config *config,
+					 uint32_t timeline, uint64_t fork_lsn,
+					 uint64_t log_end,
+					 struct vouch_diverged *branch,
+					 struct vouch_error *error)
+{
+	struct vouch_branch_log *log;
+
+	*branch = (struct vouch_diverged){ .timeline = timeline,
+					   .fork_lsn = fork_lsn,
+					   .log_end = log_end };
+	if (!vouch__pg_branch_log_make(branch))
 		return VOUCH_NO_MEMORY(error);
-	log->wal.fd = log->wal.directory = -1;
+	log = branch->log;
 	VOUCH_TRY(vouch__pg_control_read(config, &log->control, error));
-	VOUCH_TRY(vouch__pg_wal_open(config, &log->control, directory->timeline,
-				     &log->wal, error));
-	VOUCH_TRY(vouch__pg_wal_before(&log->wal, directory->log_end,
-				       &log->last, error));
+	VOUCH_TRY(vouch__pg_wal_open(config, &log->control, timeline, &log->wal,
+				     error));
+	VOUCH_TRY(vouch__pg_wal_before(&log->wal, log_end, &log->last, error));
 	VOUCH_TRY(vouch__pg_branch_commits(branch, fork_lsn, error));
 	VOUCH_TRY(changes_walk(branch, NULL, error));
 	if (branch->table_count == 0)
@@ -234,6 +243,16 @@ vouch__pg_branch_read(const struct vouch_config *config,
 	qsort(branch->tables, branch->table_count, sizeof(*branch->tables),
 	      table_compare);
 	return VOUCH_OK;
+}
+
+enum vouch_error_code
+vouch__pg_branch_read(const struct vouch_config *config,
+		      const struct vouch_directory *directory,
+		      uint64_t fork_lsn, struct vouch_diverged *branch,
+		      struct vouch_error *error)
+{
+	return branch_read(config, directory->timeline, fork_lsn,
+			   directory->log_end, branch, error);
 }
 
 /* --- keeping it ---------------------------------------------------------- */
@@ -330,10 +349,16 @@ enum vouch_error_code vouch__pg_branch_keep(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error)
 {
-	const struct vouch_branch_log *log = branch->log;
-	const uint32_t size = log->wal.segment_size;
+	const struct vouch_branch_log *log;
+	uint32_t size;
 
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
+	/* The child that has read the WAL has exited, as this one will. */
+	if (branch->log->wal.segment_size == 0)
+		VOUCH_TRY(branch_read(config, branch->timeline, branch->fork_lsn,
+				      branch->log_end, branch, error));
+	log = branch->log;
+	size = log->wal.segment_size;
 	VOUCH_TRY(folder_check(config, folder, error));
 	for (uint64_t at = log->first / size; at * size < log->last.end; at++)
 		VOUCH_TRY(segment_keep(config, &log->wal, at, folder, deadline,

@@ -220,6 +220,9 @@ struct vouch_diverged {
 	 * numbers may be too low then. */
 	int is_whole;
 	int changes_definitions; /* tables were created, altered or dropped */
+	/* These identify the WAL that was read. */
+	uint32_t timeline;
+	uint64_t fork_lsn, log_end;
 	size_t table_count;
 	struct vouch_branch_table *tables; /* ordered by name */
 	struct vouch_branch_log *log;	   /* the engine's own */
@@ -241,6 +244,8 @@ enum vouch_error_code vouch__pg_branch_keep(const struct vouch_config *config,
 					    const char *folder,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *error);
+/* Allocates an empty `log`. Returns false without memory. */
+int vouch__pg_branch_log_make(struct vouch_diverged *branch);
 void vouch__pg_branch_release(struct vouch_diverged *branch);
 
 #endif

@@ -11,6 +11,8 @@
 #include "common/file_system.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/process.h"
+#define VOUCH_KEEPS_NAMES
+#include "engines/postgresql/unprivileged.h"
 
 enum { CHECKS = 10, CHECK_PAUSE_MS = 20, RETURN_POLL_MS = 500 };
 enum { ROOT_SIZE = VOUCH_PATH_SIZE };
@@ -356,7 +358,7 @@ enum vouch_answer vouch__pg_runs(const struct vouch_config *config)
 
 /* The kernel reports when the server terminates, and pg_control shows how. */
 
-static pid_t postmaster_find(const struct vouch_config *config)
+pid_t vouch__pg_postmaster_find(const struct vouch_config *config)
 {
 	struct vouch_pg_processes processes;
 
@@ -368,13 +370,13 @@ static pid_t postmaster_find(const struct vouch_config *config)
 
 int vouch__pg_end_watch(const struct vouch_config *config)
 {
-	const pid_t postmaster = postmaster_find(config);
+	const pid_t postmaster = vouch__unprivileged_postmaster_find(config);
 	const int fd = postmaster > 0
 			       ? (int)syscall(SYS_pidfd_open, postmaster, 0)
 			       : -1;
 
 	/* The number may have become another process's meanwhile. */
-	if (fd < 0 || postmaster_find(config) == postmaster)
+	if (fd < 0 || vouch__unprivileged_postmaster_find(config) == postmaster)
 		return fd;
 	(void)close(fd);
 	return -1;

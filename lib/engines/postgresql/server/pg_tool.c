@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
 #include <signal.h>
-#include <stdatomic.h>
 
 #include "common/program.h"
 #include "engines/postgresql/server/server.h"
@@ -11,90 +9,12 @@
 
 /* A line is truncated only where it is too long for a path anyway. People see
  * its first MESSAGE_SIZE bytes. */
-enum { LINE_SIZE = VOUCH_PATH_SIZE + 1, MESSAGE_SIZE = 256, TOOLS_MAX = 256 };
+enum { LINE_SIZE = VOUCH_PATH_SIZE + 1, MESSAGE_SIZE = 256 };
 
 /* --- what ends the caller ends the tool ---------------------------------------- */
 
-static const int stops[] = { SIGINT, SIGTERM, SIGHUP, SIGQUIT };
-enum { STOPS = sizeof(stops) / sizeof(stops[0]) };
-
-/* Signal handlers belong to the process, so all threads share this state. The
- * first tool installs the handlers, and the last one restores the caller's. */
-static struct {
-	pthread_mutex_t lock;
-	int count;
-	struct sigaction before[STOPS];
-	_Atomic pid_t running[TOOLS_MAX];
-	atomic_int stopped_by;
-} tools = { .lock = PTHREAD_MUTEX_INITIALIZER };
-
-/* The signal goes to each tool and its process group. A tool that has no
- * session yet gets it alone. */
-static void stop_forward(int number)
-{
-	const int saved = errno;
-
-	tools.stopped_by = number;
-	for (int i = 0; i < TOOLS_MAX; i++) {
-		const pid_t tool = tools.running[i];
-
-		if (tool > 0 && kill(-tool, number) != 0)
-			(void)kill(tool, number);
-	}
-	errno = saved;
-}
-
-/* A tool beyond TOOLS_MAX is not signalled. The kernel terminates it when the
- * caller has terminated. */
-static void stops_watch(pid_t child)
-{
-	const struct sigaction action = { .sa_handler = stop_forward };
-	int at = 0;
-
-	(void)pthread_mutex_lock(&tools.lock);
-	while (at < TOOLS_MAX && tools.running[at] != 0)
-		at++;
-	if (at < TOOLS_MAX)
-		tools.running[at] = child;
-	for (int i = 0; tools.count == 0 && i < STOPS; i++) {
-		/* A signal that the caller ignores or handles is left alone. */
-		if (sigaction(stops[i], NULL, &tools.before[i]) == 0 &&
-		    tools.before[i].sa_handler == SIG_DFL)
-			(void)sigaction(stops[i], &action, NULL);
-	}
-	tools.count++;
-	/* Another thread may have taken the signal while this tool started. */
-	if (tools.stopped_by != 0)
-		stop_forward(tools.stopped_by);
-	(void)pthread_mutex_unlock(&tools.lock);
-}
-
-/* Once the last tool has terminated, the caller gets the same signal. */
-static void stops_leave(pid_t child)
-{
-	int number = 0;
-
-	(void)pthread_mutex_lock(&tools.lock);
-	for (int i = 0; i < TOOLS_MAX; i++)
-		if (tools.running[i] == child)
-			tools.running[i] = 0;
-	if (--tools.count == 0) {
-		for (int i = 0; i < STOPS; i++)
-			if (tools.before[i].sa_handler == SIG_DFL)
-				(void)sigaction(stops[i], &tools.before[i], NULL);
-		number = atomic_exchange(&tools.stopped_by, 0);
-	}
-	(void)pthread_mutex_unlock(&tools.lock);
-	if (number != 0)
-		(void)raise(number);
-}
-
-/*
- * A session of its own: the tool has no terminal that it could write into or push
- * characters into, which root's shell would then read. So the terminal's interrupt
- * does not reach the tool either, and the caller hands it on (stop_forward). Nothing
- * may arrive between the tool's start and the moment from which on its number is known.
- */
+/* A session of its own: the tool has no terminal that it could write into or push
+ * characters into, which root's shell would then read. */
 static int tool_begin(const struct vouch_config *config,
 		      const char *const *argv, int is_like_server, int words,
 		      pid_t *child)
@@ -102,7 +22,6 @@ static int tool_begin(const struct vouch_config *config,
 	static const char *const environment[] = {
 		"PATH=/usr/local/bin:/usr/bin:/bin", "LC_ALL=C.UTF-8", NULL
 	};
-	sigset_t blocked, mask;
 	const struct vouch_program program = {
 		.argv = argv,
 		.environment = environment,
@@ -112,19 +31,9 @@ static int tool_begin(const struct vouch_config *config,
 		.errors = words,
 		.has_session = 1,
 		.dies_by = SIGTERM,
-		.blocked = &mask,
 	};
-	int failure;
 
-	(void)sigemptyset(&blocked);
-	for (int i = 0; i < STOPS; i++)
-		(void)sigaddset(&blocked, stops[i]);
-	(void)pthread_sigmask(SIG_BLOCK, &blocked, &mask);
-	failure = vouch__program_start(&program, child);
-	if (failure == 0)
-		stops_watch(*child);
-	(void)pthread_sigmask(SIG_SETMASK, &mask, NULL);
-	return failure;
+	return vouch__program_start(&program, child);
 }
 
 /* When the caller is killed, the kernel ends the tool, but not what the tool started:
@@ -245,7 +154,6 @@ tool_listen(const struct vouch_config *config, const char *const *argv,
 	close(ends[0]);
 	/* A tool may close its output, and still not exit. */
 	status = vouch__program_end(child, deadline);
-	stops_leave(child);
 	if (!in_time || (status != 0 && vouch__deadline_left_ms(deadline) == 0))
 		return vouch__error_set(error, VOUCH_E_TIMEOUT,
 					"%s timed out, and was terminated",

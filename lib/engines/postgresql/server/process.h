@@ -33,6 +33,7 @@ vouch__pg_processes_signal(const struct vouch_config *config, int number,
 
 enum vouch_answer vouch__pg_runs(const struct vouch_config *config);
 
+pid_t vouch__pg_postmaster_find(const struct vouch_config *config); /* or 0 */
 /* Returns a descriptor that becomes readable when this node's server
  * terminates. Returns -1 if none runs, or if the kernel cannot report that. */
 int vouch__pg_end_watch(const struct vouch_config *config);

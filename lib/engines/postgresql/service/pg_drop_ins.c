@@ -6,6 +6,7 @@
 
 #include "common/file_system.h"
 #include "common/log_line.h"
+#include "common/parent_link.h"
 #include "common/privilege.h"
 #include "engines/postgresql/service/service.h"
 #include "engines/postgresql/service/systemd.h"
@@ -133,9 +134,16 @@ static enum vouch_error_code locks_write(void *data, struct vouch_error *error)
 
 void vouch__pg_service_lock(const struct vouch_config *config)
 {
+	if (vouch__pg_is_in_scope(config) == VOUCH_YES &&
+	    !vouch__parent_request(VOUCH_CHILD_SERVICE_LOCK, 0, "", NULL))
+		vouch__pg_service_lock_write(config);
+}
+
+void vouch__pg_service_lock_write(const struct vouch_config *config)
+{
 	struct vouch_error error = { 0 };
 
-	if (vouch__pg_is_in_scope(config) == VOUCH_YES &&
+	if (vouch__has_systemd() &&
 	    vouch__privilege_as_root(locks_write, (void *)(uintptr_t)config,
 				     &error) != VOUCH_OK)
 		vouch__log(LOG_WARNING,

@@ -2,7 +2,7 @@
 /*
  * This file gives a new server its scope, and what its service would have given
  * it. systemd applies the limits of the control group. It executes nothing in
- * a scope, so the process applies the other settings to itself.
+ * a scope, so root applies the other settings to the waiting process.
  */
 #include <envz.h>
 #include <fcntl.h>
@@ -16,7 +16,9 @@
 
 #include "common/file_system.h"
 #include "common/log_line.h"
+#include "common/parent_link.h"
 #include "common/privilege.h"
+#include "common/program.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/service/service.h"
 #include "engines/postgresql/service/systemd.h"
@@ -35,7 +37,7 @@ struct service {
 	struct vouch_systemd systemd;
 	sd_bus_message *properties; /* NULL: there is no service */
 	struct vouch_environment *environment;
-	int is_server; /* this process is about to become the server */
+	pid_t server; /* is about to become the server, or 0 */
 };
 
 /* Returns true if the next thing to read is this property's value. */
@@ -129,20 +131,24 @@ static void setting_check(int is_applied, const char *name)
 }
 
 /* Like systemd, this takes the closest limit that the kernel permits. */
-static int limit_set(int resource, struct rlimit64 wanted)
+static int limit_set(pid_t server, int resource, struct rlimit64 wanted)
 {
 	struct rlimit64 present;
 
-	if (setrlimit64(resource, &wanted) == 0)
+	if (prlimit64(server, resource, &wanted, NULL) == 0)
 		return 1;
-	if (getrlimit64(resource, &present) != 0)
+	if (prlimit64(server, resource, NULL, &present) != 0)
 		return 0;
 	present.rlim_cur = MIN(wanted.rlim_cur, present.rlim_max);
-	return setrlimit64(resource, &present) == 0;
+	return prlimit64(server, resource, &present, NULL) == 0;
 }
 
-static void limits_take(sd_bus_message *properties)
+/* This runs in a fork. Without CAP_SYS_RESOURCE, as in a container, only the
+ * server's own user may set its limits. */
+static int limits_take(const void *data, struct vouch_error *error)
 {
+	const struct service *it = data;
+	sd_bus_message *properties = it->properties;
 #define LIMIT(name) [RLIMIT_##name] = "Limit" #name
 	static const char *const names[] = {
 		LIMIT(CPU),	 LIMIT(FSIZE), LIMIT(DATA),
@@ -156,6 +162,9 @@ static void limits_take(sd_bus_message *properties)
 	struct rlimit64 limits[COUNT];
 	int halves[COUNT] = { 0 };
 
+	if (prlimit64(it->server, RLIMIT_CORE, NULL, limits) != 0 &&
+	    vouch__privilege_drop(it->config, error) != VOUCH_OK)
+		return 0;
 	for (const char *name = NULL;
 	     (name = vouch__systemd_property_next(properties, name)) != NULL;) {
 		int i = 0;
@@ -170,38 +179,42 @@ static void limits_take(sd_bus_message *properties)
 						   ? &limits[i].rlim_cur
 						   : &limits[i].rlim_max) > 0 &&
 			 ++halves[i] == 2)
-			setting_check(limit_set(i, limits[i]), names[i]);
+			setting_check(limit_set(it->server, i, limits[i]),
+				      names[i]);
 	}
+	return 1;
 }
 
-static int oom_score_set(int score)
+static int oom_score_set(pid_t server, int score)
 {
-	const int fd = open(OOM_FILE, O_WRONLY | O_CLOEXEC);
-	const int is_written = fd >= 0 && dprintf(fd, "%d", score) > 0;
+	char path[VOUCH_NAME_SIZE];
+	VOUCH_OWNED_FD(fd) = -1;
 
-	return fd >= 0 && close(fd) == 0 && is_written;
+	return VOUCH_FITS(path, "/proc/%d/oom_score_adj", (int)server) &&
+	       (fd = open(path, O_WRONLY | O_CLOEXEC)) >= 0 &&
+	       dprintf(fd, "%d", score) > 0;
 }
 
-static void priorities_take(sd_bus_message *properties)
+static void priorities_take(sd_bus_message *properties, pid_t server)
 {
 	const void *mask;
 	int value, class;
 	size_t size;
 
 	if (property_read(properties, "OOMScoreAdjust", "i", &value))
-		setting_check(oom_score_set(value), "OOMScoreAdjust");
+		setting_check(oom_score_set(server, value), "OOMScoreAdjust");
 	if (property_read(properties, "Nice", "i", &value))
-		setting_check(setpriority(PRIO_PROCESS, 0, value) == 0, "Nice");
+		setting_check(setpriority(PRIO_PROCESS, (id_t)server, value) == 0, "Nice");
 	if (property_read(properties, "IOSchedulingClass", "i", &class) &&
 	    class != 0 &&
 	    property_read(properties, "IOSchedulingPriority", "i", &value))
-		setting_check(syscall(SYS_ioprio_set, IO_OF_PROCESS, 0,
+		setting_check(syscall(SYS_ioprio_set, IO_OF_PROCESS, server,
 				      class << IO_CLASS_SHIFT | value) == 0,
 			      "IOSchedulingClass");
 	if (property_find(properties, "CPUAffinity", "ay") &&
 	    BUS(message_read_array)(properties, 'y', &mask, &size) > 0 &&
 	    size > 0)
-		setting_check(sched_setaffinity(0, size, mask) == 0,
+		setting_check(sched_setaffinity(server, size, mask) == 0,
 			      "CPUAffinity");
 }
 
@@ -289,7 +302,7 @@ static int scope_request(struct service *it, const char *name,
 	(void)BUS(message_open_container)(request, 'a', "(sv)");
 	/* clang-format off */
 	(void)BUS(message_append)(request, "(sv)(sv)(sv)(sv)(sv)(sv)",
-		"PIDs", "au", 1, (uint32_t)getpid(),
+		"PIDs", "au", 1, (uint32_t)it->server,
 		"Description", "s", "PostgreSQL server, started by vouch",
 		"CollectMode", "s", "inactive-or-failed",
 		"TasksMax", "t", UINT64_MAX,
@@ -320,7 +333,7 @@ static int scope_enter(struct service *it)
 	char name[VOUCH_TEXT_SIZE];
 	const char *slice;
 
-	scope_name(it->config, getpid(), name);
+	scope_name(it->config, it->server, name);
 	if (property_read(it->properties, "Slice", "s", &slice))
 		(void)vouch__systemd_call(
 			&it->systemd,
@@ -337,7 +350,7 @@ static int scope_enter(struct service *it)
 			   refusal.text);
 	}
 	/* The children of the postmaster must be in the scope too. */
-	while (!is_in_group(0, name))
+	while (!is_in_group(it->server, name))
 		if (!vouch__wait(it->systemd.deadline, 1)) {
 			(void)vouch__error_set(
 				&it->systemd.error, VOUCH_E_TIMEOUT,
@@ -378,10 +391,14 @@ static enum vouch_error_code service_take(void *data, struct vouch_error *error)
 	}
 	if (it->properties)
 		environment_add(it);
-	if (is_done && it->is_server) {
+	if (is_done && it->server != 0)
 		is_done = scope_enter(it);
-		priorities_take(it->properties);
-		limits_take(it->properties);
+	if (it->properties && it->server != 0) {
+		priorities_take(it->properties, it->server);
+		setting_check(vouch__program_check(limits_take, it,
+						   vouch__deadline_in(SYSTEMD_MS),
+						   NULL) == VOUCH_YES,
+			      "Limit*");
 	}
 	if (it->properties)
 		(void)BUS(message_unref)(it->properties);
@@ -390,23 +407,36 @@ static enum vouch_error_code service_take(void *data, struct vouch_error *error)
 	return is_done ? VOUCH_OK : VOUCH_E_IO;
 }
 
-static void settings_take(const struct vouch_config *config, int is_server,
-			  struct vouch_environment *environment)
+void vouch__pg_service_apply(const struct vouch_config *config, pid_t server,
+			     struct vouch_environment *environment)
 {
 	struct service it = { .config = config,
 			      .environment = environment,
-			      .is_server = is_server };
+			      .server = server };
 	struct vouch_error error = { 0 };
-	char cluster[VOUCH_NAME_SIZE];
 
 	if (vouch__has_systemd() &&
 	    vouch__privilege_as_root(service_take, &it, &error) != VOUCH_OK &&
-	    is_server)
+	    server != 0)
 		vouch__log(LOG_WARNING,
 			   "PostgreSQL starts outside its systemd scope, and "
 			   "may lack "
 			   "the settings of its service: %s",
 			   error.text);
+}
+
+/* The request also shows that the parent has not been killed (P6-A1). */
+static void settings_take(const struct vouch_config *config, pid_t server,
+			  struct vouch_environment *environment)
+{
+	char cluster[VOUCH_NAME_SIZE];
+	struct iovec reply;
+
+	if (vouch__parent_request(VOUCH_CHILD_SERVICE, server, "", &reply))
+		*environment = (struct vouch_environment){ reply.iov_base,
+							   reply.iov_len };
+	else
+		vouch__pg_service_apply(config, server, environment);
 	/* The database's user owns that file, and could link it to any other.
 	 */
 	if (vouch__pg_debian_cluster(config, cluster) &&
@@ -445,7 +475,7 @@ const char *const *vouch__pg_server_prepare(const struct vouch_config *config,
 
 	if (vouch__privilege_lower(config, NULL) != VOUCH_OK)
 		return NULL;
-	settings_take(config, 1, &environment);
+	settings_take(config, getpid(), &environment);
 	return list_make(&environment, defaults);
 }
 

@@ -53,6 +53,11 @@ void vouch__pg_environment_confine(const struct vouch_config *config,
 void vouch__pg_environment_read(const struct vouch_config *config,
 				struct vouch_environment *environment);
 
+/* Is root's part of that. A `server` other than 0 also gets its scope and the
+ * service's limits. */
+void vouch__pg_service_apply(const struct vouch_config *config, pid_t server,
+			     struct vouch_environment *environment);
+
 /* Both are a `prepare` of struct vouch_program. The first enters a new scope,
  * and takes the service's limits and environment. The second takes only the
  * environment. Neither fails because of systemd. */
@@ -69,6 +74,7 @@ enum vouch_answer vouch__pg_is_in_scope(const struct vouch_config *config);
 /* If the server runs in its scope, makes the service refuse to start, stop and
  * restart until the next boot. A failure is only logged. */
 void vouch__pg_service_lock(const struct vouch_config *config);
+void vouch__pg_service_lock_write(const struct vouch_config *config);
 int vouch__pg_service_is_locked(const struct vouch_config *config);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_service_unlock(const struct vouch_config *config,

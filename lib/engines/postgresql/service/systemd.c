@@ -3,6 +3,7 @@
  * that it does not depend on the D-Bus daemon. */
 #include "engines/postgresql/service/systemd.h"
 
+#include "common/parent_link.h"
 #include "common/privilege.h"
 
 #define SYSTEMD "org.freedesktop.systemd1"
@@ -175,7 +176,8 @@ static void command_run(struct command command)
 
 void vouch__systemd_failure_reset(const char *unit)
 {
-	command_run((struct command){ "ResetFailedUnit", unit, CONNECT_MS });
+	if (!vouch__parent_request(VOUCH_CHILD_UNIT_RESET, 0, unit, NULL))
+		command_run((struct command){ "ResetFailedUnit", unit, CONNECT_MS });
 }
 
 void vouch__systemd_reload(int timeout_ms)

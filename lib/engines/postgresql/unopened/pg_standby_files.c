@@ -7,7 +7,6 @@
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/unopened/catalogs.h"
 #include "engines/postgresql/unopened/unopened.h"
-#include "engines/postgresql/unprivileged.h"
 #include "engines/postgresql/wal/wal.h"
 
 enum { ASLEEP_MS = 20, STALLED_MS = 500, ROUNDS = 3 };
@@ -202,12 +201,11 @@ enum vouch_error_code vouch__pg_unopened_observe(
 	return code;
 }
 
-/* Most servers are open, and their callers must not wait for a fork. */
 static int observe(const struct vouch_config *config,
 		   struct vouch_deadline deadline, struct vouch_pg_unopened *it)
 {
 	return vouch__pg_is_starting(config) &&
-	       vouch__unprivileged_unopened_observe(config, deadline, it,
+	       vouch__pg_unopened_observe(config, deadline, it,
 						    VOUCH_IGNORED) == VOUCH_OK;
 }
 
@@ -311,7 +309,7 @@ int vouch__pg_replay_advances(const struct vouch_config *config,
 	if (!vouch__pg_is_starting(config) ||
 	    vouch__pg_recovery_find(config, &recovery, why) != VOUCH_OK) {
 		cause = "the server is starting or shutting down";
-	} else if (vouch__unprivileged_unopened_observe(
+	} else if (vouch__pg_unopened_observe(
 			   config, vouch__deadline_in(STALLED_MS), it, why) !=
 		   VOUCH_OK) {
 		for (int i = 0; i < 2 && activity == VOUCH_PG_ACTIVE; i++)
