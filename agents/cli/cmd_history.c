@@ -55,13 +55,13 @@ static void grant_write(struct json_object *record)
 	struct json_object *members = vouch__json_array(record, "members");
 	const size_t count = vouch__json_length(members);
 
-	(void)printf("epoch %s to ", text_of(record, "epoch"));
+	vouch__text_show(stdout, "epoch ", text_of(record, "epoch"), " to ");
 	vouch__text_write(stdout, vouch__json_text(record, "holder"));
 	(void)printf(", %s %s of",
 		     strcmp(vouch__json_text(record, "method"), "first") == 0
 			     ? "FIRST"
 			     : "ANY",
-		     text_of(record, "k"));
+		     VOUCH_HARMLESS(text_of(record, "k")));
 	for (size_t i = 0; i < count; i++) {
 		const char *name = json_object_get_string(
 			json_object_array_get_idx(members, i));

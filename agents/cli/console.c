@@ -74,11 +74,6 @@ int cli_is_terminal(void)
 	       strcmp(terminal, "dumb") != 0;
 }
 
-static void progress_write(const char *text)
-{
-	(void)fprintf(stderr, "vouch: %s\n", text);
-}
-
 static int terminal_ask(const char *prompt, char *answer, size_t size)
 {
 	char *end;
@@ -104,7 +99,7 @@ static int terminal_ask_afresh(const char *prompt, char *answer, size_t size)
 	return got > 0;
 }
 
-static void warning_write(const char *text)
+static void message_write(const char *text)
 {
 	vouch__text_show(stderr, "vouch: ", text, "\n");
 }
@@ -118,8 +113,8 @@ void cli_channels_open(struct cli *cli)
 	else
 		call->plan = call->yes && cli->quiet ? NULL : stderr;
 	call->refused_plan = cli->json ? NULL : stderr;
-	call->progress = cli->quiet ? NULL : progress_write;
-	call->warn = warning_write;
+	call->progress = cli->quiet ? NULL : message_write;
+	call->warn = message_write;
 	call->reports_hooks = 1;
 	call->ask = isatty(STDIN_FILENO) ? terminal_ask : NULL;
 	call->ask_afresh = call->ask ? terminal_ask_afresh : NULL;

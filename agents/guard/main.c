@@ -252,7 +252,8 @@ static enum vouch_error_code same_directory(const struct vouch_config *config,
 			"the resource has no parameter 'pgdata'. Its value "
 			"must match %s on %s. Run: crm_resource --resource %s "
 			"--set-parameter pgdata --parameter-value %s",
-			path, config->node, config->name, config->pgdata);
+			path, config->node, config->name,
+			VOUCH_QUOTED(config->pgdata));
 	if (strcmp(data, config->pgdata) != 0)
 		return vouch__error_set(
 			error, VOUCH_E_CONFIG,

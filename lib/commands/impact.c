@@ -523,9 +523,9 @@ void impact_warn_of_statistics(struct impact *impact,
 		     "PostgreSQL's cumulative statistics stay behind, so "
 		     "autovacuum on the new primary does not know which tables "
 		     "need work. Afterwards, run on %s: runuser -u %s -- "
-		     "vacuumdb --all --analyze-only -p %u -h '%s'",
+		     "vacuumdb --all --analyze-only -p %u -h %s",
 		     to ? to->name : "the new primary", config->system_user,
-		     server->port, config->socket_dir);
+		     server->port, VOUCH_QUOTED(config->socket_dir));
 }
 
 int impact_name_takeover(struct impact *impact,

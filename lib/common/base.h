@@ -189,6 +189,12 @@ size_t vouch__utf8_length(const char *text, size_t left);
  * reverse the order in which what follows is shown, and those that no document
  * may hold. The text is valid UTF-8. */
 size_t vouch__unsafe_length(const char *text);
+/* Returns true if a shell, an SQL literal and libpq take the text as it is. */
+int vouch__is_plain(const char *text);
+/* The text as one word of a shell command, in quotes unless it is plain. The
+ * result lasts until the end of the enclosing block. */
+#define VOUCH_QUOTED(text) vouch__quoted((char[PATH_MAX]){ 0 }, text)
+const char *vouch__quoted(char word[PATH_MAX], const char *text);
 /* What is unsafe is shown as a dot. */
 void vouch__text_write(FILE *out, const char *text);
 /* The same between two texts of vouch's own. */

@@ -210,7 +210,7 @@ size_t vouch__unsafe_length(const char *text)
 
 	if (at[0] < 0x20 || at[0] == 0x7f)
 		return 1;
-	if (at[0] == 0xc2 && at[1] < 0xa0)
+	if (at[0] == 0xc2 && at[1] >= 0x80 && at[1] < 0xa0)
 		return 2;
 	/* U+200E, U+200F, U+2028 to U+202E, U+2066 to U+2069, U+061C */
 	if (at[0] == 0xe2 && at[1] == 0x80 &&
@@ -223,6 +223,21 @@ size_t vouch__unsafe_length(const char *text)
 	if (at[0] == 0xef && at[1] == 0xbf && at[2] >= 0xbe)
 		return 3;
 	return at[0] == 0xd8 && at[1] == 0x9c ? 2 : 0;
+}
+
+int vouch__is_plain(const char *text)
+{
+	return vouch__consists_of(text, VOUCH_ALPHANUMERIC "/._-");
+}
+
+const char *vouch__quoted(char word[PATH_MAX], const char *text)
+{
+	char *end = stpcpy(word, "'");
+
+	for (const char *at = text; *at && end < word + PATH_MAX - 6; at++)
+		end = *at == '\'' ? stpcpy(end, "'\\''") : mempcpy(end, at, 1);
+	strcpy(end, "'");
+	return vouch__is_plain(text) ? text : word;
 }
 
 void vouch__text_write(FILE *out, const char *text)

@@ -352,6 +352,8 @@ static int scalar_get(const struct vouch_codec *codec,
 		return text && lsn_get(text, at);
 	case VOUCH_FIELD_NAME:
 		return text && strlen(text) < field->size &&
+		       (!(field->may & VOUCH_IS_PLAIN) ||
+			vouch__is_plain(text)) &&
 		       memcpy(at, text, strlen(text) + 1);
 	case VOUCH_FIELD_ENUM:
 		return text && vouch__name_parse(field->names, text, at);

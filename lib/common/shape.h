@@ -94,6 +94,7 @@ enum {
 	VOUCH_MAY_LACK = 1, /* be missing: it is not written where it is zero */
 	VOUCH_MAY_FAIL = 2, /* be invalid, which reads as zero */
 	VOUCH_MAY_SKIP = 4, /* a map: leave out members whose struct is zero */
+	VOUCH_IS_PLAIN = 8, /* a name for commands: it must need no quotes */
 };
 
 struct vouch_field {

@@ -287,7 +287,7 @@ static void damage_advise(struct look *snapshot)
 	const char *directory = snapshot->config->state_dir;
 	char *fix = snapshot->scene.fix[snapshot->here];
 
-	if (strspn(directory, VOUCH_ALPHANUMERIC "/._-") < strlen(directory))
+	if (!vouch__is_plain(directory))
 		return;
 	VOUCH_EACH (file, files, VOUCH_COUNT(files)) {
 		const int is_marker = *file == VOUCH_FILE_MARKER;

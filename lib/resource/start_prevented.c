@@ -32,19 +32,12 @@ static int is_fixable(enum vouch_error_code code)
 	       code == VOUCH_E_TIMEOUT;
 }
 
-static int is_plain(const char *path)
-{
-	return vouch__consists_of(path, VOUCH_ALPHANUMERIC "/._-");
-}
-
 static void command_put(struct vouch_down *down, const char *before,
 			const char *place)
 {
-	const char *quote = is_plain(place) ? "" : "'";
-
 	/* A command that does not fit stays empty, and is not advised. */
-	(void)!VOUCH_BUILD(down->fix, NULL, "%s %s%s%s", before, quote, place,
-			   quote);
+	(void)!VOUCH_BUILD(down->fix, NULL, "%s %s", before,
+			   VOUCH_QUOTED(place));
 }
 
 static void mount_describe(const char *path, struct vouch_down *down)

@@ -32,7 +32,7 @@ static void leave_down(struct fixture *it)
 				   .again_ms = 7 };
 
 	(void)snprintf(down.why, sizeof(down.why), "a directory is missing");
-	(void)snprintf(down.fix, sizeof(down.fix), "install -d it");
+	(void)snprintf(down.fix, sizeof(down.fix), "mount /var/lib");
 	assert_int_equal(vouch__down_write(&it->config, &down, &it->error),
 			 VOUCH_OK);
 }
@@ -48,7 +48,7 @@ static void what_is_recorded_is_read(void **state)
 	vouch__down_read(&it->config, &down);
 	assert_int_equal(down.condition, VOUCH_PRESENT);
 	assert_string_equal(down.why, "a directory is missing");
-	assert_string_equal(down.fix, "install -d it");
+	assert_string_equal(down.fix, "mount /var/lib");
 	assert_string_equal(down.lack.place, "/var/lib/fast");
 	assert_int_equal(down.lack.is_new, 1);
 	assert_int_equal(down.again_ms, 7);

@@ -764,6 +764,69 @@ static void what_stands_in_the_way_of_the_log_is_named(void **state)
 				   "pg_drop_replication_slot('reports')\""));
 }
 
+/* A database superuser chooses these names, and root pastes the commands. */
+#define MARKED "/d/a'b $(marker)"
+#define QUOTED "'/d/a'\\''b $(marker)'"
+
+static int advises(const char *text)
+{
+	(void)trouble();
+	VOUCH_EACH (finding, findings.list, findings.count)
+		if (strstr(finding->mend, text))
+			return 1;
+	return 0;
+}
+
+static void a_path_is_one_word_of_a_command(void **state)
+{
+	const struct {
+		char *path;
+		const char *command;
+	} cases[] = {
+		{ facts.machine.rights.unreadable, "chown postgres " QUOTED },
+		{ facts.machine.rights.unwritable, "chown postgres " QUOTED },
+		{ facts.machine.rights.stray, "chown postgres " QUOTED },
+		{ facts.machine.rights.open_key,
+		  "chown postgres " QUOTED " && chmod 600 " QUOTED },
+		{ facts.machine.lacking, "-o postgres " QUOTED },
+		{ config.pgdata, "cat " QUOTED "/PG_VERSION" },
+	};
+
+	(void)state;
+	VOUCH_EACH (one, cases, VOUCH_COUNT(cases)) {
+		fit_well();
+		strcpy(config.system_user, "postgres");
+		facts.version_known = VOUCH_NO;
+		strcpy(facts.version_error, "of PostgreSQL 13");
+		strcpy(one->path, MARKED);
+		assert_true(advises(one->command));
+	}
+	strcpy(config.socket_dir, MARKED);
+	facts.machine.rights.has_no_socket_directory = 1;
+	assert_true(advises("-m 2775 " QUOTED));
+	strcpy(facts.machine.places[0].path, MARKED);
+	facts.machine.places[0].free_mb = 1;
+	assert_true(advises("df -h " QUOTED));
+	facts.machine.places[0].free_mb = 0;
+	assert_true(advises("--max-depth=2 " QUOTED " | sort"));
+}
+
+static void an_invalid_slot_name_is_in_no_command(void **state)
+{
+	char *const names[] = { facts.servers[1].idle_slot,
+				facts.servers[0].physical_slots,
+				facts.servers[1].former_slots };
+
+	(void)state;
+	VOUCH_EACH (name, names, VOUCH_COUNT(names)) {
+		fit_well();
+		strcpy(*name, "marker");
+		assert_true(advises("marker"));
+		strcpy(*name, "$(marker)");
+		assert_false(advises("marker"));
+	}
+}
+
 static void slots_that_would_be_gone_are_named(void **state)
 {
 	(void)state;
@@ -956,7 +1019,7 @@ static void what_was_taken_from_the_server_is_named(void **state)
 	(void)state;
 	strcpy(rights->open_key, "/d/server.key");
 	assert_int_equal(trouble(), 1);
-	assert_true(tells("start", "chmod 600 '/d/server.key'"));
+	assert_true(tells("start", "chmod 600 /d/server.key"));
 	rights->open_key[0] = '\0';
 	strcpy(rights->unreadable, "/d/pg_hba.conf");
 	strcpy(rights->stray, "/d/pg_hba.conf");
@@ -1050,6 +1113,8 @@ int main(void)
 				       facts_well),
 		cmocka_unit_test_setup(what_was_taken_from_the_server_is_named,
 				       facts_well),
+		cmocka_unit_test(a_path_is_one_word_of_a_command),
+		cmocka_unit_test(an_invalid_slot_name_is_in_no_command),
 		cmocka_unit_test_setup(a_guard_needs_more_time, facts_well),
 		cmocka_unit_test_setup(another_agent_gets_the_guard,
 				       facts_well),

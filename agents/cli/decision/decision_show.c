@@ -230,8 +230,8 @@ text_write(const struct cli *cli, const char *verdict,
 		return proof_write(verdict, story, time_utc, error);
 	(void)printf("\nTo see the full proof, run: vouch %s --proof%s%s\n",
 		     time_utc ? "explain" : "check", time_utc ? " " : "",
-		     time_utc ? VOUCH_HARMLESS(vouch__json_text(story->verdict,
-								"request"))
+		     time_utc ? VOUCH_HARMLESS(VOUCH_QUOTED(vouch__json_text(
+					story->verdict, "request")))
 			      : "");
 	return VOUCH_OK;
 }

@@ -366,10 +366,11 @@ static enum vouch_error_code run(struct new_history *it, const char *chosen)
 	int is_resumed;
 
 	if (progress->step == VOUCH_NEW_HISTORY_CLAIMING && !is_own)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"a major upgrade was interrupted. To "
-					"resume, run on this node: %s",
-					progress->command);
+		return VOUCH_FAIL(
+			it, STATE,
+			"a major upgrade was interrupted. To resume, "
+			"run on this node: %s",
+			vouch__new_history_progress_command(progress));
 	it->branch.kind = progress->was_standby ? VOUCH_KIND_ACCEPTED_LOSS
 						: VOUCH_KIND_RESTORE;
 	is_resumed = is_own && is_to_go_on(it) && !is_vetoed_again(it);

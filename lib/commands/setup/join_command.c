@@ -257,8 +257,9 @@ enum vouch_error_code join_review(struct setup_run *it)
 			"stop",
 			config->node,
 			it->seen.answers ? "contains data" : "does not respond",
-			it->holder, config->system_user, config->bindir,
-			config->pgdata);
+			it->holder, config->system_user,
+			VOUCH_QUOTED(config->bindir),
+			VOUCH_QUOTED(config->pgdata));
 	if (join_must_keep(it) && !setup_can_replace(config->pgdata))
 		return setup_refuse(it,
 				    "data directory %s is not empty, and user "
@@ -272,7 +273,7 @@ enum vouch_error_code join_review(struct setup_run *it)
 				    "the data directory must be owned by %s. "
 				    "Run on this node: chown %s: %s",
 				    config->system_user, config->system_user,
-				    config->pgdata);
+				    VOUCH_QUOTED(config->pgdata));
 	if (access(config->pgdata, F_OK) != 0 &&
 	    !vouch__path_is_replaceable(config->pgdata))
 		return setup_refuse(it,
@@ -280,7 +281,7 @@ enum vouch_error_code join_review(struct setup_run *it)
 				    "Run on this node: install -d -m 700 -o %s "
 				    "%s",
 				    config->system_user, config->system_user,
-				    config->pgdata);
+				    VOUCH_QUOTED(config->pgdata));
 	return VOUCH_OK;
 }
 
@@ -444,20 +445,6 @@ static enum vouch_error_code primary_read(struct setup_run *it)
 	return capacity_review(it);
 }
 
-static void quoted_write(const char *path, size_t length, FILE *out)
-{
-	(void)fputs(" '", out);
-	for (size_t i = 0; i < length; i++) {
-		if (path[i] == '\'')
-			(void)fputs("'\\''", out);
-		else
-			(void)fputc((unsigned char)path[i] < ' ' ? '?'
-								 : path[i],
-				    out);
-	}
-	(void)fputc('\'', out);
-}
-
 /* tar would make a missing parent directory with root as its owner. */
 static void copy_command_write(const struct setup_run *it, FILE *out)
 {
@@ -473,9 +460,10 @@ static void copy_command_write(const struct setup_run *it, FILE *out)
 				strndup(file->name, (size_t)(end - file->name));
 
 			if (parent && access(parent, F_OK) != 0)
-				quoted_write(parent, strlen(parent), out);
+				vouch__text_show(out, " ", VOUCH_QUOTED(parent),
+						 "");
 		}
-		quoted_write(file->name, strlen(file->name), out);
+		vouch__text_show(out, " ", VOUCH_QUOTED(file->name), "");
 	}
 	(void)fprintf(out,
 		      " | sort -u | ssh root@%s tar -chPf - --hard-dereference "

@@ -49,8 +49,8 @@ static void tablespace_review(struct setup_run *it,
 		    : !vouch__path_is_replaceable(path))
 		join_problem(it,
 			     "User %s cannot write to %s, the location of "
-			     "tablespace %s. Run: install -d -m 700 -o %s '%s'",
-			     user, path, space->name, user, path);
+			     "tablespace %s. Run: install -d -m 700 -o %s %s",
+			     user, path, space->name, user, VOUCH_QUOTED(path));
 	else if (!vouch__pg_directory_is_empty(path))
 		join_problem(it,
 			     "%s, the location of tablespace %s, is not empty. "

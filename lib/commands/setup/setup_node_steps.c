@@ -122,7 +122,9 @@ enum vouch_error_code setup_server_review(struct setup_run *it)
 			"runuser -u %s -- psql -p %u -c 'ALTER SYSTEM RESET "
 			"%s'",
 			seen->overruled, it->config->system_user,
-			it->config->members[it->here].port, seen->overruled);
+			it->config->members[it->here].port,
+			vouch__is_plain(seen->overruled) ? seen->overruled
+							 : "");
 	if (seen->unreadable[0] != '\0')
 		return setup_refuse(it,
 				    "PostgreSQL would fail to restart, because "

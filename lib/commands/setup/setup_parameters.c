@@ -137,7 +137,8 @@ static enum vouch_error_code server_choose(struct setup_run *it,
 			"this node has several data directories, such as %s "
 			"and %s. To set up the first one, run: vouch setup "
 			"--pgdata=%s",
-			list[0].pgdata, list[1].pgdata, list[0].pgdata);
+			list[0].pgdata, list[1].pgdata,
+			VOUCH_QUOTED(list[0].pgdata));
 	for (uint32_t i = 0; i < servers->count; i++) {
 		*server = list[i];
 		if (!is_named ||
@@ -152,7 +153,8 @@ static enum vouch_error_code server_choose(struct setup_run *it,
 			"%s contains no database, but a server is running "
 			"in %s. To set up that server, run: vouch setup "
 			"--pgdata=%s",
-			user->pgdata, list[0].pgdata, list[0].pgdata);
+			user->pgdata, list[0].pgdata,
+			VOUCH_QUOTED(list[0].pgdata));
 	if (user->bindir[0] == '\0')
 		vouch__bindir_find("", "", user->bindir, sizeof(user->bindir));
 	vouch__pg_server_propose(user, server);

@@ -45,7 +45,7 @@ int detect_missing_slots(struct detection *it)
 		fix(it,
 		    "On %s, run: psql -c \"SELECT "
 		    "pg_create_physical_replication_slot('%s')\"",
-		    node, name);
+		    node, vouch__is_plain(name) ? name : "");
 	}
 	for (rest = there->failover_slots; name_take(&rest, name);) {
 		if (is_on(here->failover_slots, name))
@@ -80,7 +80,7 @@ int detect_former_slots(struct detection *it)
 	char name[VOUCH_LIST_SIZE], names[VOUCH_LIST_SIZE] = "";
 
 	while (name_take(&rest, name))
-		if (!has_client(it->snapshot, name))
+		if (vouch__is_plain(name) && !has_client(it->snapshot, name))
 			vouch__append(names, sizeof(names), ", ", "%s", name);
 	if (names[0] == '\0')
 		return NOT_FOUND;

@@ -351,8 +351,8 @@ static void file_examine(struct detection *it, const char *path,
 		    "PostgreSQL on this node would fail to restart: user %s "
 		    "cannot %s %s",
 		    config->system_user, verb, path);
-		fix(it, "On %s, run: chown %s '%s'", config->node,
-		    config->system_user, path);
+		fix(it, "On %s, run: chown %s %s", config->node,
+		    config->system_user, VOUCH_QUOTED(path));
 	}
 }
 
@@ -369,9 +369,9 @@ int detect_fatal_permissions(struct detection *it)
 		    "PostgreSQL on this node would fail to restart: other "
 		    "users have access to the private key %s",
 		    rights->open_key);
-		fix(it, "On %s, run: chown %s '%s' && chmod 600 '%s'",
-		    config->node, config->system_user, rights->open_key,
-		    rights->open_key);
+		fix(it, "On %s, run: chown %s %s && chmod 600 %s", config->node,
+		    config->system_user, VOUCH_QUOTED(rights->open_key),
+		    VOUCH_QUOTED(rights->open_key));
 	}
 	if (rights->has_no_socket_directory) {
 		say(it,
@@ -379,7 +379,7 @@ int detect_fatal_permissions(struct detection *it)
 		    "cannot create a socket in %s",
 		    config->system_user, config->socket_dir);
 		fix(it, "On %s, run: install -d -o %s -m 2775 %s", config->node,
-		    config->system_user, config->socket_dir);
+		    config->system_user, VOUCH_QUOTED(config->socket_dir));
 	}
 	return reported(it);
 }
@@ -418,8 +418,8 @@ int detect_stray_file(struct detection *it)
 	    "user %s cannot read %s, so a base backup of %s would fail, also "
 	    "during vouch rejoin",
 	    config->system_user, rights->stray, config->node);
-	fix(it, "Remove the file. Or, on %s, run: chown %s '%s'", config->node,
-	    config->system_user, rights->stray);
+	fix(it, "Remove the file. Or, on %s, run: chown %s %s", config->node,
+	    config->system_user, VOUCH_QUOTED(rights->stray));
 	return FOUND;
 }
 
@@ -473,7 +473,7 @@ int detect_missing_tablespace(struct detection *it)
 	    "has a tablespace there, so PostgreSQL on this node will terminate",
 	    node, machine->lacking);
 	fix(it, "On %s, run: install -d -m 700 -o %s %s", node,
-	    it->snapshot->config->system_user, machine->lacking);
+	    it->snapshot->config->system_user, VOUCH_QUOTED(machine->lacking));
 	return FOUND;
 }
 
@@ -566,7 +566,8 @@ int detect_full_disk(struct detection *it)
 			fix(it,
 			    "Free some disk space. To see what uses it, run on "
 			    "%s: du -xh --max-depth=2 %s | sort -h",
-			    it->snapshot->config->node, place->path);
+			    it->snapshot->config->node,
+			    VOUCH_QUOTED(place->path));
 			continue;
 		}
 		say(it,
@@ -576,7 +577,7 @@ int detect_full_disk(struct detection *it)
 		    machine->log_mb);
 		fix(it,
 		    "Free some disk space. To check it, run on %s: df -h %s",
-		    it->snapshot->config->node, place->path);
+		    it->snapshot->config->node, VOUCH_QUOTED(place->path));
 	}
 	return reported(it);
 }

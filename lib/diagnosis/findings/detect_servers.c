@@ -25,7 +25,7 @@ int detect_unknown_version(struct detection *it)
 		      "version of the data directory"
 		    : snapshot->version_error);
 	fix(it, "On this node, run: cat %s/PG_VERSION",
-	    snapshot->config->pgdata);
+	    VOUCH_QUOTED(snapshot->config->pgdata));
 	return found_unless(snapshot->version_known);
 }
 
@@ -77,8 +77,9 @@ int detect_no_rewind(struct detection *it)
 	fix(it,
 	    "On %s, run: runuser -u %s -- psql -h %s -p %u -d %s -c 'GRANT "
 	    "EXECUTE ON FUNCTION " VOUCH_PG_REWIND_FUNCTIONS " TO \"%s\"'",
-	    primary->name, config->system_user, config->socket_dir,
-	    primary->port, config->database, config->repl_user);
+	    primary->name, config->system_user,
+	    VOUCH_QUOTED(config->socket_dir), primary->port, config->database,
+	    config->repl_user);
 	return FOUND;
 }
 
@@ -360,7 +361,7 @@ int detect_broken_archive(struct detection *it)
 		    "Remove %s from the WAL archive, and do not let a restored "
 		    "backup write to that archive. Then, on each node, run: rm "
 		    "-f %s/pg_wal/%s",
-		    archive->file, config->pgdata, archive->file);
+		    archive->file, VOUCH_QUOTED(config->pgdata), archive->file);
 	} else if (archive->state == VOUCH_ARCHIVE_BROKEN) {
 		say(it,
 		    "restore_command on %s names a program that cannot be run, "
@@ -418,7 +419,7 @@ int detect_idle_slot(struct detection *it)
 		fix(it,
 		    "On %s, run: psql -c \"SELECT "
 		    "pg_drop_replication_slot('%s')\"",
-		    name, slot);
+		    name, vouch__is_plain(slot) ? slot : "");
 	}
 	return reported(it);
 }

@@ -15,8 +15,6 @@ enum {
 	FORGOTTEN_S = 3600,
 };
 
-#define ALPHANUMERIC                                                           \
-	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define TERMINATE                                                              \
 	"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE "
 #define IS_OLD "greatest(age(backend_xid), age(backend_xmin)) >= %d"
@@ -106,25 +104,19 @@ const char *wraparound_cause(const struct look *snapshot)
 	return labels[cause_find(snapshot)];
 }
 
-/* Returns true if a shell, an SQL literal and libpq all take the text as it is.
- */
-static int is_plain(const char *text)
-{
-	return text[strspn(text, ALPHANUMERIC "_-./")] == '\0';
-}
-
 /* libpq would take a name with "=" for a connection string, also in quotes. A
  * URI can spell every byte, and needs no quotes. */
 static void database_put(FILE *out, const char *name)
 {
-	if (is_plain(name)) {
+	if (vouch__is_plain(name)) {
 		(void)fprintf(out, " -d %s", name);
 		return;
 	}
 	(void)fputs(" -d postgresql:///", out);
 	for (; *name != '\0'; name++)
 		(void)fprintf(out,
-			      strchr(ALPHANUMERIC, *name) ? "%c" : "%%%02X",
+			      strchr(VOUCH_ALPHANUMERIC, *name) ? "%c"
+								: "%%%02X",
 			      (unsigned char)*name);
 }
 
@@ -135,9 +127,8 @@ static void program_put(FILE *out, const struct repair *repair,
 
 	(void)fprintf(out, "runuser -u %s -- %s -p %u",
 		      repair->config->system_user, program, repair->node->port);
-	if (sockets[0] != '\0' && !strchr(sockets, '\''))
-		(void)fprintf(out, is_plain(sockets) ? " -h %s" : " -h '%s'",
-			      sockets);
+	if (sockets[0] != '\0')
+		(void)fprintf(out, " -h %s", VOUCH_QUOTED(sockets));
 }
 
 /* Begins a statement, which the caller ends with a double quote. */
@@ -159,7 +150,8 @@ static void prepared_repair(const struct vouch_pg_oldest *oldest,
 		    VOUCH_HARMLESS(oldest->name),
 		    VOUCH_HARMLESS(oldest->database));
 	repair->purpose = "Unless that transaction has to be committed";
-	if (is_plain(oldest->name) && strlen(oldest->name) < VOUCH_NAME_SIZE) {
+	if (vouch__is_plain(oldest->name) &&
+	    strlen(oldest->name) < VOUCH_NAME_SIZE) {
 		psql_put(out, repair, oldest->database);
 		(void)fprintf(out, "ROLLBACK PREPARED '%s'\"", oldest->name);
 		return;
@@ -201,7 +193,7 @@ static void slot_repair(const struct vouch_pg_oldest *oldest,
 			  "consumer. To drop the slot";
 	psql_put(out, repair, repair->config->database);
 	(void)fprintf(out, "SELECT pg_drop_replication_slot('%s')\"",
-		      is_plain(oldest->name) ? oldest->name : "");
+		      vouch__is_plain(oldest->name) ? oldest->name : "");
 }
 
 static void member_repair(const struct vouch_pg_oldest *oldest, int is_slot,

@@ -10,6 +10,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/authority/incarnation.h"
+#include "records/peers/server_states.h"
 #include "storage/state_file.h"
 
 /* --- a new history -------------------------------------------------------- */
@@ -103,6 +104,8 @@ int vouch__new_history_orders_copy(const struct vouch_new_history *history,
 const char *vouch__new_history_progress_command(
 	const struct vouch_new_history_progress *progress)
 {
+	if (!vouch__stored_command_is_known(progress->command))
+		return "vouch doctor";
 	if (strcmp(progress->command, VOUCH_NEW_HISTORY_STORED_COMMAND) != 0)
 		return progress->command;
 	return progress->history.discards ? "vouch bootstrap"

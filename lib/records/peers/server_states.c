@@ -5,6 +5,7 @@
  */
 #include "records/peers/server_states.h"
 
+#include <fnmatch.h>
 #include <time.h>
 
 #include "common/json.h"
@@ -102,6 +103,17 @@ int vouch__down_gives_way(const struct vouch_down *down)
 	       strcmp(down->why, VOUCH_DOWN_GIVES_WAY) == 0;
 }
 
+int vouch__stored_command_is_known(const char *command)
+{
+	static const char forms[] =
+		"@(vouch @(rejoin?( --method=copy)|bootstrap|accept-loss|"
+		"begin-anew|upgrade-postgresql @(back|+([0-9])))|"
+		"@(mount|install -d -o +([[:alnum:]._-]) -m 700) "
+		"@(/*([[:alnum:]/._-])|'/*([!']|'\\\\'')'))";
+
+	return fnmatch(forms, command, FNM_EXTMATCH) == 0;
+}
+
 enum vouch_error_code vouch__down_write(const struct vouch_config *config,
 					const struct vouch_down *down,
 					struct vouch_error *error)
@@ -119,6 +131,8 @@ void vouch__down_read(const struct vouch_config *config,
 	if (code != VOUCH_E_NOT_FOUND)
 		down->condition =
 			down->why[0] != '\0' ? VOUCH_PRESENT : VOUCH_MALFORMED;
+	if (!vouch__stored_command_is_known(down->fix))
+		down->fix[0] = '\0';
 }
 
 enum vouch_error_code vouch__down_put(struct json_object *notes,
@@ -134,6 +148,8 @@ void vouch__down_parse(const char *text, struct vouch_down *down)
 		    VOUCH_OK &&
 	    down->why[0] != '\0')
 		down->condition = VOUCH_PRESENT;
+	if (!vouch__stored_command_is_known(down->fix))
+		down->fix[0] = '\0';
 }
 
 /* --- a crash loop --------------------------------------------------------- */

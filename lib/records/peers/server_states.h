@@ -84,6 +84,9 @@ enum { VOUCH_LONG_REPLAY_MB = 256 };
 #define VOUCH_DOWN_GIVES_WAY                                                   \
 	"it has crashed, and lets a standby take over first"
 int vouch__down_gives_way(const struct vouch_down *down);
+/* Returns true if a stored command has a form that an agent writes. Root pastes
+ * that command, and the database's user can write the record. */
+int vouch__stored_command_is_known(const char *command);
 /* The `why` of a node on which a command that begins a new history was
  * interrupted. Other nodes recognize this exact text. */
 #define VOUCH_DOWN_UNFINISHED "the switch to a new history is incomplete"

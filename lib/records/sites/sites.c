@@ -13,10 +13,11 @@
 enum { LEAVING_S = 300, STANDING_MS = 10000 };
 
 static VOUCH_TABLE(shape, vouch_sites,
-	VOUCH_FIELD(vouch_sites, own, "site", NAME),
-	VOUCH_FIELD(vouch_sites, other, "other", NAME),
+	VOUCH_FIELD_MAY(vouch_sites, own, "site", NAME, VOUCH_IS_PLAIN),
+	VOUCH_FIELD_MAY(vouch_sites, other, "other", NAME, VOUCH_IS_PLAIN),
 	VOUCH_FIELD(vouch_sites, members, "members", NAME),
-	VOUCH_OPTIONAL(vouch_sites, removed, "removed", NAME),
+	VOUCH_FIELD_MAY(vouch_sites, removed, "removed", NAME,
+			VOUCH_MAY_LACK | VOUCH_IS_PLAIN),
 	VOUCH_OPTIONAL(vouch_sites, serial, "serial", U64),
 	VOUCH_OPTIONAL(vouch_sites, added, "added", U64),
 	VOUCH_SITE_BRANCH_FIELDS(vouch_sites, branch),

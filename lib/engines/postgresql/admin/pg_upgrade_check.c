@@ -67,10 +67,7 @@ int vouch__pg_upgrade_settings(const struct vouch_config *config,
 /* pg_upgrade hands its options to a shell. */
 static int is_plain(const char *path)
 {
-	return strlen(path) < VOUCH_PATH_SIZE / 2 &&
-	       vouch__consists_of(
-		       path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRS"
-			     "TUVWXYZ0123456789/._-");
+	return strlen(path) < VOUCH_PATH_SIZE / 2 && vouch__is_plain(path);
 }
 
 static enum vouch_error_code paths_make(struct vouch_upgrade_job *job,
@@ -348,7 +345,7 @@ static enum vouch_error_code place_check(const struct vouch_upgrade_job *job,
 			"If the Debian package created this cluster and nobody "
 			"uses it, run on %s: pg_dropcluster --stop %u %s",
 			path, job->to.node, job->to.node, job->needs.to_major,
-			strrchr(path, '/') + 1);
+			VOUCH_QUOTED(strrchr(path, '/') + 1));
 	VOUCH_TRY(VOUCH_BUILD(parent, error, "%s", path));
 	parent_take(parent);
 	memcpy(above, parent, sizeof(above));

@@ -344,9 +344,9 @@ static enum vouch_error_code writable_check(const struct vouch_config *config,
 	return vouch__error_set(error, VOUCH_E_STATE,
 				"user %s cannot write to %s, and the base "
 				"backup needs %s. To fix this, run on this "
-				"node: install -d -m 700 -o %s '%s'",
+				"node: install -d -m 700 -o %s %s",
 				config->system_user, found, path,
-				config->system_user, path);
+				config->system_user, VOUCH_QUOTED(path));
 }
 
 static enum vouch_error_code place_check(const struct vouch_config *config,

@@ -239,13 +239,14 @@ permissions_check(const struct vouch_config *config, struct vouch_error *error)
 			error, VOUCH_E_CONFIG,
 			"%s is not owned by %s. To fix this, run: chown %s %s",
 			config->pgdata, config->system_user,
-			config->system_user, config->pgdata);
+			config->system_user, VOUCH_QUOTED(config->pgdata));
 	if ((seen.st_mode & (S_IWGRP | S_IRWXO)) != 0)
 		return vouch__error_set(
 			error, VOUCH_E_CONFIG,
 			"users other than %s have access to %s, which "
 			"PostgreSQL refuses. To fix this, run: chmod 0700 %s",
-			config->system_user, config->pgdata, config->pgdata);
+			config->system_user, config->pgdata,
+			VOUCH_QUOTED(config->pgdata));
 	return VOUCH_OK;
 }
 
