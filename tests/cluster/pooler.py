@@ -39,7 +39,7 @@ def start(it: Lab, node: str) -> None:
 
 
 def install(it: Lab) -> None:
-    with open(os.path.join(TOP, "contrib/doc/connect-applications.md"), encoding="utf-8") as page:
+    with open(os.path.join(TOP, "contrib/doc/hooks.md"), encoding="utf-8") as page:
         settings = page.read().split("```ini\n")[1].split("```")[0]
     it.on("n1", "ssh-keygen", "-qt", "ed25519", "-N", "", "-f", "/run/key")
     private, public = (it.on("n1", "cat", name).stdout for name in ("/run/key", "/run/key.pub"))
@@ -50,12 +50,12 @@ def install(it: Lab) -> None:
             it.put(node, HOME + name, text.encode(), "600")
             it.on(node, "chown", "postgres", HOME, HOME + name)
     for node in HOSTS:
-        type_in(it, node, commands("connect-applications.md", "Prepare PgBouncer"))
+        type_in(it, node, commands("hooks.md", "Prepare PgBouncer"))
         it.put(node, "/etc/pgbouncer/pgbouncer.ini", (settings + OWN).encode())
         it.put(node, "/etc/pgbouncer/userlist.txt", b'"postgres" "secret"\n"pgbouncer" "secret"\n')
         start(it, node)
     for node in NODES:
-        type_in(it, node, commands("connect-applications.md", "Install the hook"))
+        type_in(it, node, commands("hooks.md", "Install the hook"))
     it.on("n1", *POSTGRES, PG_BIN + "pgbench", "-iq", "postgres")
 
 

@@ -19,7 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 import ports  # noqa: E402
 from two_servers import AS_OWNER, OWNER, TOP, Pair, check, run, wait_for  # noqa: E402
 
-MANUAL = pathlib.Path(TOP, "contrib/doc/connect-applications.md").read_text(encoding="utf-8").split("[pgbouncer]\n")[1].split("```")[0]
+MANUAL = pathlib.Path(TOP, "contrib/doc/hooks.md").read_text(encoding="utf-8").split("[pgbouncer]\n")[1].split("```")[0]
 ROLE = "select pg_is_in_recovery()"
 ODD = 'my "app"|$x\\'
 APP = "app = @ dbname=postgres password=sesame\n"

@@ -11,7 +11,7 @@ NEW_ID = "tr -d - < /proc/sys/kernel/random/uuid > /etc/machine-id"
 NO_RESOLVER = (saved("/etc/resolv.conf") + "rm /etc/resolv.conf; echo 'nameserver 127.0.0.53' > /etc/resolv.conf; "
                "nft 'add table inet resolver; add chain inet resolver in { type filter hook input priority 0; }; "
                "add rule inet resolver in ip daddr 127.0.0.53 udp dport 53 drop'; ")
-# Pacemaker's fencer cannot start while fence_ipmilan waits for the name server; see maintenance-reference.md. So a reboot ends the silence.
+# Pacemaker's fencer cannot start while fence_ipmilan waits for the name server; see limits.md. So a reboot ends the silence.
 UNTIL_REBOOT = "mv /etc/resolv.conf /run/resolv.conf; ln -s /run/resolv.conf /etc/resolv.conf; "
 RESOLVER_BACK = put_back("/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/hosts") + "nft delete table inet resolver || true"
 

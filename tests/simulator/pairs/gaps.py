@@ -4,10 +4,7 @@
 # These rows are about unsupported configurations.
 UNSUPPORTED = (
     "Fencing is disabled",
-    "A member can be fenced solely by a device that leaves the machine running",
     "A fence device reports success before the machine is off",
-    "The fence agent is `external/ipmi`",
-    "vouch does not know the fence agent",
     "There is only watchdog fencing",
     "A member is a remote node",
     "The clone lacks `notify=true`",
