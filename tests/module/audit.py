@@ -14,8 +14,8 @@ def audited_functions(it: Installation) -> None:
     program = max(glob.glob(it.bindir + "/postgres") + glob.glob(it.bindir + "/postgres.real"))
     functions = set(re.findall(r" T (\w+)", it.run("nm", "--dynamic", "--defined-only", program)))
     called = functions & set(re.findall(r" U (\w+)", it.run("nm", "--dynamic", it.library)))
-    it.check("the audit finds the module's calls", "RecoveryInProgress" in called, True)
-    it.check("each function that the module calls has been audited", sorted(called - audited), [])
+    it.check_equal("the audit finds the module's calls", "RecoveryInProgress" in called, True)
+    it.check_equal("each function that the module calls has been audited", sorted(called - audited), [])
 
 
 def changed_layout(it: Installation) -> None:
@@ -26,4 +26,4 @@ def changed_layout(it: Installation) -> None:
         found = it.server().start("a").state()
     finally:
         it.library = original
-    it.check("the self-test detects another size of WalSnd", "the shared state of WAL senders" in found.get("problem", ""), True)
+    it.check_equal("the self-test detects another size of WalSnd", "the shared state of WAL senders" in found.get("problem", ""), True)

@@ -33,15 +33,15 @@ def blocked_maintenance(it: Installation) -> None:
     until(lambda: job.outcome or server.event(job.pid) == "SyncRep")
     it.differs("without a standby, VACUUM FULL of a catalog fails", (job.outcome, "pg_description" in job.message), ("55P03", True), (None, False))
     if it.has_module:
-        it.check("that failure leaves no lock", Session(server).send("SELECT count(*) > 0 FROM pg_description").outcome, True)
-        it.check("a lock on a table does not fail a commit", Session(server).send("TRUNCATE t").outcome, "waits")
+        it.check_equal("that failure leaves no lock", Session(server).send("SELECT count(*) > 0 FROM pg_description").outcome, True)
+        it.check_equal("a lock on a table does not fail a commit", Session(server).send("TRUNCATE t").outcome, "waits")
         it.server("standby").start("", f"primary_conninfo=host={server.data} port=5432 user=member application_name=a", standby=True)
         until(lambda: server.state()["waiting_commits"] == 0)
-        it.check("with a standby, it succeeds", job.run("VACUUM FULL pg_description", "VACUUM FULL pg_class", "SHOW update_process_title"), "off")
-        it.check("the process title is restored", [title for title in titles(server) if "locking" in title], [])
-        it.check("a login keeps its own client_connection_check_interval",
-                 [Session(server, options=options).run("SHOW client_connection_check_interval")
-                  for options in ("", "-c client_connection_check_interval=7s")], ["0", "7s"])
+        it.check_equal("with a standby, it succeeds", job.run("VACUUM FULL pg_description", "VACUUM FULL pg_class", "SHOW update_process_title"), "off")
+        it.check_equal("the process title is restored", [title for title in titles(server) if "locking" in title], [])
+        it.check_equal("a login keeps its own client_connection_check_interval",
+                       [Session(server, options=options).run("SHOW client_connection_check_interval")
+                        for options in ("", "-c client_connection_check_interval=7s")], ["0", "7s"])
 
 
 def commit_with_lock(server: Server, catalog: str, key: int) -> Session:
@@ -96,14 +96,14 @@ def catalogs_lock(it: Installation, chosen: list[str]) -> None:
         if catalog != "pg_authid":
             until(lambda: not blocked_logins(server))
         if standby_returns(server):
-            it.check(f"{catalog}: no abandoned login stays, and the standby's return completes the commit", job.result(), "success")
+            it.check_equal(f"{catalog}: no abandoned login stays, and the standby's return completes the commit", job.result(), "success")
             job.connection.close()
             continue
         server.stop()
-        it.check(f"{catalog} blocks replication logins, and a restart reveals no commit",
-                 (catalog, job.result(), Session(server.start("a")).send("TABLE t").outcome), ("pg_authid", "disconnected", "waits"))
+        it.check_equal(f"{catalog} blocks replication logins, and a restart reveals no commit",
+                       (catalog, job.result(), Session(server.start("a")).send("TABLE t").outcome), ("pg_authid", "disconnected", "waits"))
         Standby(server, "a").acknowledge().connection.close()
-        it.check(f"{catalog}: that commit is kept", key in server.rows(), True)
+        it.check_equal(f"{catalog}: that commit is kept", key in server.rows(), True)
 
 
 def some_catalogs(it: Installation) -> None:

@@ -32,7 +32,7 @@ def interruptions(it: Installation) -> None:
         client.cancel()
     terminated = Session(server).send(insert(7))
     server.sql(f"SELECT pg_terminate_backend({terminated.pid})")
-    it.check("a termination disconnects the client", terminated.result(), "disconnected")
+    it.check_equal("a termination disconnects the client", terminated.result(), "disconnected")
     retry = Session(server).send(insert(7))
     it.differs("a retry waits for the first attempt", retry.outcome, "waits", "success")
     it.differs("interrupted commits are invisible", server.rows(), [], [*range(1, 8)])
@@ -41,11 +41,11 @@ def interruptions(it: Installation) -> None:
     it.differs("the agent's cancelled commit ends, but not with success", agent.result(), "disconnected", "warning")
     if it.has_module:
         until(lambda: has_exited(agent.pid))
-        it.check("waiting commits are counted", server.state()["waiting_commits"], len(cases) + 1)
+        it.check_equal("waiting commits are counted", server.state()["waiting_commits"], len(cases) + 1)
         Standby(server, "a").acknowledge()
-        it.check("an acknowledgement completes them", {client.result() for client in (*clients.values(), retry)}, {"success"})
-        it.check("they are then visible", (server.rows(), server.state()["waiting_commits"]), ([*range(1, 8)], 0))
-        it.check("the log level is restored", clients["log_min_messages=log"].run("SHOW log_min_messages"), "log")
+        it.check_equal("an acknowledgement completes them", {client.result() for client in (*clients.values(), retry)}, {"success"})
+        it.check_equal("they are then visible", (server.rows(), server.state()["waiting_commits"]), ([*range(1, 8)], 0))
+        it.check_equal("the log level is restored", clients["log_min_messages=log"].run("SHOW log_min_messages"), "log")
 
 
 def timeouts(it: Installation) -> None:
@@ -86,12 +86,12 @@ def full_server(it: Installation) -> None:
         server.agent_session()
     except psycopg2.OperationalError as error:
         refusal = str(error)
-    it.check("waiting commits fill all slots", "too many clients" in refusal, True)
+    it.check_equal("waiting commits fill all slots", "too many clients" in refusal, True)
     probe = Session(server, "member", replication="database")
-    it.check("a member still reads the state", json.loads(probe.run("SHOW vouch.state"))["waiting_commits"], 4)
+    it.check_equal("a member still reads the state", json.loads(probe.run("SHOW vouch.state"))["waiting_commits"], 4)
     ordinary, server.agent = server.agent, server.agent_session(replication="database")
     server.contract("")
-    it.check("the agent still lowers the contract", {client.result() for client in clients}, {"success"})
+    it.check_equal("the agent still lowers the contract", {client.result() for client in clients}, {"success"})
     ordinary.connection.close()
 
 
@@ -114,7 +114,7 @@ def shutdown(it: Installation) -> None:
         until(lambda: has_exited(writer.pid))
         it.differs("a fast shutdown reveals no row", sender.run("SELECT count(*) FROM t"), "disconnected", 1)
     server.stop()
-    it.check("the shutdown is clean", " shut down\n" in it.run(it.bindir + "/pg_controldata", server.data), True)
+    it.check_equal("the shutdown is clean", " shut down\n" in it.run(it.bindir + "/pg_controldata", server.data), True)
 
 
 def asynchronous_writers(it: Installation) -> None:
@@ -127,8 +127,8 @@ def asynchronous_writers(it: Installation) -> None:
     for name, client in clients.items():
         it.differs(f"an asynchronous writer can be made to wait: {name}", client.outcome, "waits", "success")
     Standby(server, "a").acknowledge()
-    it.check("the writers keep their settings", [client.result() and client.run("SHOW synchronous_commit") for client in clients.values()],
-             ["off", "on", "off", "off"])
+    it.check_equal("the writers keep their settings", [client.result() and client.run("SHOW synchronous_commit") for client in clients.values()],
+                   ["off", "on", "off", "off"])
 
 
 def asynchronous_count(it: Installation) -> None:
@@ -140,10 +140,10 @@ def asynchronous_count(it: Installation) -> None:
     client.execute(["INSERT INTO scratch VALUES (1)", "INSERT INTO u VALUES (1)", "SELECT txid_current()", "BEGIN", insert(3), "ROLLBACK"])
     client.connection.close()
     until(lambda: has_exited(client.pid))
-    it.check("k=0, the agent, rollbacks, and temporary or unlogged rows are not counted", server.state()["asynchronous_commits"], 0)
+    it.check_equal("k=0, the agent, rollbacks, and temporary or unlogged rows are not counted", server.state()["asynchronous_commits"], 0)
     Session(server).execute(["SET synchronous_commit = local", insert(4), "CALL put(5)", "BEGIN", insert(6), "PREPARE TRANSACTION 'p'",
                              "COMMIT PREPARED 'p'"])
-    it.check("asynchronous commits are counted", server.state()["asynchronous_commits"], 3)
+    it.check_equal("asynchronous commits are counted", server.state()["asynchronous_commits"], 3)
 
 
 def subscription(it: Installation) -> None:
@@ -181,7 +181,7 @@ def subscriber_restart(it: Installation) -> None:
     until(lambda: writer.outcome != "waits" or server.event(server.pid("logical replication%worker")) == "Extension")
     it.differs("a restarted subscriber confirms no unreplicated commit", writer.outcome, "waits", "success")
     Standby(server, "a").acknowledge()
-    it.check("the subscriber confirms that commit after its replication", writer.result(), "success")
+    it.check_equal("the subscriber confirms that commit after its replication", writer.result(), "success")
 
 
 def blocked_cleanup(it: Installation) -> None:
@@ -190,7 +190,7 @@ def blocked_cleanup(it: Installation) -> None:
     owner.execute(["SET synchronous_commit = local", "CREATE TEMPORARY VIEW v AS TABLE t"])
     writer = Session(server).send("DROP TABLE t CASCADE")
     server.stop()
-    it.check("a shutdown ends a commit that locks a temporary view", (writer.result(), server.process.returncode), ("disconnected", 0))
+    it.check_equal("a shutdown ends a commit that locks a temporary view", (writer.result(), server.process.returncode), ("disconnected", 0))
 
 
 def failover(it: Installation) -> None:

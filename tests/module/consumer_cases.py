@@ -100,7 +100,7 @@ def held_consumer(it: Installation) -> None:
     it.differs("a held consumer can end the stream", (consumer.rows, b"E" in consumer.kinds), ([1], False), ([1, 2], False))
     consumer.close()
     consumer = Consumer(server)
-    it.check("it is held again after a reconnection", consumer.settle(), [])
+    it.check_equal("it is held again after a reconnection", consumer.settle(), [])
     consumer.close()
     consumer = Consumer(server)
     b.acknowledge()
@@ -126,24 +126,24 @@ def consumer_positions(it: Installation) -> None:
     standby.acknowledge((flushed(server) // 8192 - 1) * 8192)
     it.differs("a part of a commit record releases no row", consumer.settle(), [], [1])
     standby.acknowledge()
-    it.check("the whole record does", consumer.receives(1), [1])
+    it.check_equal("the whole record does", consumer.receives(1), [1])
 
 
 def consumer_contracts(it: Installation) -> None:
     server = publisher(it, "", "wal_sender_timeout=3s")
     consumer = Consumer(server)
     server.sql(insert(1))
-    it.check("k=0 holds no consumer", consumer.receives(1), [1])
+    it.check_equal("k=0 holds no consumer", consumer.receives(1), [1])
     server.contract("a")
     server.sql(insert(2))
     end = time.monotonic() + 4
     until(lambda: consumer.poll() and time.monotonic() > end)
-    it.check("a higher k holds a connected consumer, which does not time out", (consumer.settle(), consumer.kinds), ([1], b"W"))
+    it.check_equal("a higher k holds a connected consumer, which does not time out", (consumer.settle(), consumer.kinds), ([1], b"W"))
     server.contract("")
-    it.check("k=0 releases it", consumer.receives(2), [1, 2])
+    it.check_equal("k=0 releases it", consumer.receives(2), [1, 2])
     server.stop()
     server.start("a", "wal_level=logical").sql(insert(3))
-    it.check("without the setting, no consumer is held", (3 in Consumer(server).settle(), server.state()["holds_consumers"]), (True, False))
+    it.check_equal("without the setting, no consumer is held", (3 in Consumer(server).settle(), server.state()["holds_consumers"]), (True, False))
 
 
 def consumer_restart(it: Installation) -> None:
@@ -161,7 +161,7 @@ def consumer_restart(it: Installation) -> None:
     consumer = Consumer(server)
     it.differs("a new primary hides its recovered rows from a consumer", consumer.settle(), [], [1])
     Standby(server, "a").acknowledge()
-    it.check("their replication releases them", consumer.receives(1), [1])
+    it.check_equal("their replication releases them", consumer.receives(1), [1])
 
 
 def consumer_shutdown(it: Installation) -> None:
@@ -172,7 +172,7 @@ def consumer_shutdown(it: Installation) -> None:
         consumer.settle()
         server.process.send_signal(signal.SIGINT)
         until(lambda: consumer.poll() and server.process.poll() is not None)
-        it.check(f"a sender that holds {cause} lets the server shut down", (consumer.rows, server.process.returncode), ([], 0))
+        it.check_equal(f"a sender that holds {cause} lets the server shut down", (consumer.rows, server.process.returncode), ([], 0))
         it.clear()
     server = publisher(it, "a")
     it.server("standby").start("", "wal_level=logical", f"primary_conninfo=host={server.data} port=5432 user=member application_name=a",
@@ -182,7 +182,7 @@ def consumer_shutdown(it: Installation) -> None:
     server.sql("SET synchronous_commit = off", insert(2))
     server.process.send_signal(signal.SIGINT)
     until(lambda: consumer.poll() and server.process.poll() is not None)
-    it.check("with a standby, a shutdown delivers every row", (consumer.poll().rows, b"E" in consumer.kinds), ([1, 2], False))
+    it.check_equal("with a standby, a shutdown delivers every row", (consumer.poll().rows, b"E" in consumer.kinds), ([1, 2], False))
 
 
 def initial_copy(it: Installation) -> None:
@@ -197,11 +197,11 @@ def initial_copy(it: Installation) -> None:
     until(lambda: has_exited(departed.pid))
     server.sql("CHECKPOINT")
     standby.acknowledge()
-    it.check("the acknowledgement completes the slot", creator.result(), "one")
+    it.check_equal("the acknowledgement completes the slot", creator.result(), "one")
     slots = "SELECT array(SELECT slot_name::text FROM pg_replication_slots ORDER BY 1)"
     it.differs("a client that leaves during that wait leaves no slot", server.sql(slots), ["feed", "one"], ["feed", "one", "two"])
     server.stop(signal.SIGQUIT)
-    it.check("the completed slot survives a crash", "one" in server.start("a", *SETTINGS).sql(slots), True)
+    it.check_equal("the completed slot survives a crash", "one" in server.start("a", *SETTINGS).sql(slots), True)
 
 
 COMPARED = [held_consumer, consumer_positions, consumer_restart, initial_copy]

@@ -33,7 +33,7 @@ def suites(it: Installation) -> None:
         results = dict(sources.ONE_TEST.findall(output))
         failed = [name for name, result in results.items() if result != "ok"]
         print(f"# {suite}: {len(results) - len(failed)} of {len(results)} tests pass")
-        it.check(f"PostgreSQL's {suite} tests pass", (failed, f"All {len(results)} tests passed" in output), ([], True))
+        it.check_equal(f"PostgreSQL's {suite} tests pass", (failed, f"All {len(results)} tests passed" in output), ([], True))
         if failed:
             print(it.run("head", "-n", "100", f"{suite}.out/regression.diffs"))
 
@@ -66,7 +66,7 @@ def instructions(it: Installation) -> None:
         it.clear()
     for name, (stock, module) in counts.items():
         print(f"# {name}: {stock} instructions without the module, {module} with it: {module / stock - 1:+.2%}")
-        it.check(f"a one-row {name} takes at most 1 % more instructions", module <= stock * 1.01, True)
+        it.check_equal(f"a one-row {name} takes at most 1 % more instructions", module <= stock * 1.01, True)
 
 
 def release_time(it: Installation) -> None:
@@ -80,5 +80,5 @@ def release_time(it: Installation) -> None:
         delays.append(client.result().timestamp() - began)
         standby.connection.close()
         server.stop()
-    it.check("each measured query was held", min(delays) > 0, True)
+    it.check_equal("each measured query was held", min(delays) > 0, True)
     print(f"# release: a held query runs {statistics.median(delays) * 1000:.1f} ms after the acknowledgement (median)")

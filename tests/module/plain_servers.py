@@ -8,6 +8,7 @@ import re
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -15,6 +16,9 @@ from typing import Any, Callable, Iterator, Sequence
 
 import psycopg2
 import psycopg2.extras
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from checks import Checks  # noqa: E402
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 OWNER = pwd.getpwnam("postgres") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
@@ -66,7 +70,7 @@ def suspended(pid: int) -> Iterator[None]:
         os.kill(pid, signal.SIGCONT)
 
 
-class Installation:
+class Installation(Checks):
     """One PostgreSQL with its module. `has_module` selects the test or its control."""
 
     def __init__(self, bindir: str, library: str) -> None:
@@ -77,7 +81,8 @@ class Installation:
         self.sources = os.path.dirname(library) + "/source"
         self.major = int(re.findall(r"\d+", self.run(bindir + "/postgres", "-V"))[0])
         self.servers: list[Server] = []
-        self.has_module, self.failed, self.label = False, 0, f"module {self.major}"
+        self.has_module = False
+        super().__init__(f"module {self.major}")
 
     def template_create(self) -> None:
         self.run(self.bindir + "/initdb", "-D", "template", "-U", "postgres", "-A", "trust", "--no-sync", "--wal-segsize=1",
@@ -116,16 +121,14 @@ class Installation:
             faults = [line for line in server.log().splitlines()
                       if any(sign in line for sign in ("Sanitizer", "runtime error", "by signal 11", "by signal 6", "PANIC"))]
             if faults:
-                self.check("no process crashes", faults, [])
+                self.check_equal("no process crashes", faults, [])
             shutil.rmtree(server.data)
 
-    def check(self, name: str, observed: object, expected: object) -> None:
-        name = f"{self.label}: {'' if self.has_module else 'control for: '}{name}"
-        self.failed += observed != expected
-        print(f"ok {name}" if observed == expected else f"not ok {name}: {observed!r}, expected {expected!r}", flush=True)
+    def full_name(self, name: str) -> str:
+        return super().full_name(name if self.has_module else "control for: " + name)
 
     def differs(self, name: str, observed: object, module: object, stock: object) -> None:
-        self.check(name, observed, module if self.has_module else stock)
+        self.check_equal(name, observed, module if self.has_module else stock)
 
 
 class Server:

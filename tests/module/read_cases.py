@@ -40,7 +40,7 @@ def recovered_commits(it: Installation) -> None:
     early = Session(server).send(COUNT)
     it.differs("a former primary hides its rows", early.outcome, "waits", 1)
     server.sql("SET vouch.reads = 'release'")
-    it.check("the agent releases a standby's reads", early.result(), 1)
+    it.check_equal("the agent releases a standby's reads", early.result(), 1)
     # Each row has the statements before the promotion, the statement after it, and its outcome.
     cases: dict[str, tuple[list[Statement], Statement, object]] = {
         "SELECT": ([], COUNT, 1), "COPY": ([], lambda cursor: cursor.copy_expert("COPY t TO STDOUT", io.StringIO()), "success"),
@@ -58,35 +58,35 @@ def recovered_commits(it: Installation) -> None:
     for name, (_, statement, outcome) in cases.items():
         it.differs(f"a new primary hides its rows from {name}", clients[name].send(statement).outcome, "waits", outcome)
     operator = Session(server, "postgres")
-    it.check("the agent, members and an operator's monitoring get through",
-             (server.rows(), Session(server, "member").send(COUNT).outcome,
-              operator.send("SELECT count(*) FROM pg_stat_replication").outcome), ([1], 1, 1))
-    it.check("a driver can query the role", Session(server).send("SELECT 1", "SELECT pg_is_in_recovery()").outcome, False)
+    it.check_equal("the agent, members and an operator's monitoring get through",
+                   (server.rows(), Session(server, "member").send(COUNT).outcome,
+                    operator.send("SELECT count(*) FROM pg_stat_replication").outcome), ([1], 1, 1))
+    it.check_equal("a driver can query the role", Session(server).send("SELECT 1", "SELECT pg_is_in_recovery()").outcome, False)
     it.differs("a new primary hides the status of transactions",
                Session(server, "postgres").send("SELECT txid_status(2)").outcome, "waits", "committed")
     it.differs("a new primary hides its rows from a superuser", operator.send(COUNT).outcome, "waits", 1)
-    it.check("a driver can prepare its connection", Session(server, target_session_attrs="read-write").send(
+    it.check_equal("a driver can prepare its connection", Session(server, target_session_attrs="read-write").send(
         "DISCARD ALL", "BEGIN", "SET work_mem = 1024", "COMMIT", "SHOW transaction_read_only").outcome, "off")
     standby.acknowledge()
-    it.check("replication releases the reads", [client.result() for client in clients.values()], [case[2] for case in cases.values()])
+    it.check_equal("replication releases the reads", [client.result() for client in clients.values()], [case[2] for case in cases.values()])
 
 
 def held_clients(it: Installation) -> None:
     server = it.server().start("a", standby=True)
-    it.check("an ordinary standby serves reads", Session(server).send(COUNT).outcome, 0)
+    it.check_equal("an ordinary standby serves reads", Session(server).send(COUNT).outcome, 0)
     server.sql("SET vouch.reads = 'hold'")
     cancelled, departed, patient = (Session(server).send(COUNT) for _ in range(3))
     cancelled.cancel()
-    it.check("a held query can be cancelled, and names the cause", (cancelled.result(), "vouch status" in cancelled.message), ("57014", True))
+    it.check_equal("a held query can be cancelled, and names the cause", (cancelled.result(), "vouch status" in cancelled.message), ("57014", True))
     with socket.fromfd(departed.connection.fileno(), socket.AF_UNIX, socket.SOCK_STREAM) as connection:
         connection.shutdown(socket.SHUT_RDWR)
     until(lambda: has_exited(departed.pid))
     server.promote()
-    it.check("the hold lasts through the promotion", (server.state()["holds_reads"], patient.settle().outcome), (True, "waits"))
+    it.check_equal("the hold lasts through the promotion", (server.state()["holds_reads"], patient.settle().outcome), (True, "waits"))
     server.contract("")
-    it.check("k=0 releases the reads", patient.result(), 0)
+    it.check_equal("k=0 releases the reads", patient.result(), 0)
     server.contract("a")
-    it.check("raising k does not hold them again", server.state()["holds_reads"], False)
+    it.check_equal("raising k does not hold them again", server.state()["holds_reads"], False)
 
 
 def promotion(it: Installation) -> None:
@@ -97,7 +97,7 @@ def promotion(it: Installation) -> None:
     if it.has_module:
         it.run(it.bindir + "/pg_ctl", "-D", server.data, "promote")
         until(lambda: not server.sql("SELECT pg_is_in_recovery()"))
-        it.check("a promotion by signal works", Session(server).send(insert(1)).outcome, "success")
+        it.check_equal("a promotion by signal works", Session(server).send(insert(1)).outcome, "success")
 
 
 def cascaded_promotion(it: Installation) -> None:
@@ -108,7 +108,7 @@ def cascaded_promotion(it: Installation) -> None:
     server.promote()
     server.sql(insert(1))
     until(lambda: replica.rows() == [1] or replica.log().count("restarted WAL streaming") > 2)
-    it.check("a replica follows the promotion of its upstream server", replica.rows(), [1])
+    it.check_equal("a replica follows the promotion of its upstream server", replica.rows(), [1])
 
 
 def manual_starts(it: Installation) -> None:
@@ -119,9 +119,9 @@ def manual_starts(it: Installation) -> None:
     try:
         it.run(*control, "restart")
         server.agent = server.agent_session()
-        it.check("a repeated command line holds reads", Session(server).send(COUNT).outcome, "waits")
+        it.check_equal("a repeated command line holds reads", Session(server).send(COUNT).outcome, "waits")
         it.run(*control, "restart", "-o", f"-k {server.data} -p 5432 --shared_preload_libraries={it.library}")
-        it.check("the library alone does nothing", server.agent_session().run("SHOW vouch.state"), "")
+        it.check_equal("the library alone does nothing", server.agent_session().run("SHOW vouch.state"), "")
     finally:
         it.run(*control, "stop", "-m", "immediate", check=False)
 
@@ -140,13 +140,13 @@ def health_checks(it: Installation) -> None:
     listed = Standby(server, "unlisted")
     for program, statements in HEALTH_CHECKS.items():
         clients = {statement: Session(server).send(statement) for statement in statements}
-        it.check(f"while reads are held, these get an answer: {program}",
-                 [statement for statement, one in clients.items() if one.outcome == "waits" or one.message], [])
+        it.check_equal(f"while reads are held, these get an answer: {program}",
+                       [statement for statement, one in clients.items() if one.outcome == "waits" or one.message], [])
     listed.connection.close()
     for statement in ("SELECT (TABLE t)::text", "SELECT peek()", "SELECT table_to_xml('t', true, true, '')", "SELECT public.now(4711)",
                       "SELECT query_to_xml('TABLE t', true, true, '')", "TABLE public.pg_stat_replication", "TABLE pg_roles",
                       "SELECT id FROM pg_stat_replication, t", "SELECT ts_stat('SELECT id::text::tsvector FROM t')"):
-        it.check("reads stay held for " + statement, Session(server).send(statement).outcome, "waits")
+        it.check_equal("reads stay held for " + statement, Session(server).send(statement).outcome, "waits")
 
 
 def login_trigger(it: Installation) -> None:
@@ -166,7 +166,7 @@ def login_trigger(it: Installation) -> None:
     it.differs("an operator logs in without the trigger while reads are held", login("postgres"), ("on", False), ("on", True))
     it.differs("a client does not bypass the trigger", login("app"), ("", False), ("on", True))
     Standby(server, "a").acknowledge()
-    it.check("the trigger runs for operators again", login("postgres"), ("on", True))
+    it.check_equal("the trigger runs for operators again", login("postgres"), ("on", True))
 
 
 def pglogical(it: Installation) -> None:
@@ -193,6 +193,6 @@ def pglogical(it: Installation) -> None:
     until(lambda: server.sql(waiting % "SyncRep"))
     held_again(server, *settings, libraries=libraries)
     writer.thread.join(15)
-    it.check("pglogical confirms no unreplicated commit after a restart", writer.outcome, "waits")
+    it.check_equal("pglogical confirms no unreplicated commit after a restart", writer.outcome, "waits")
     Standby(server, "a").acknowledge()
-    it.check("pglogical confirms that commit after its replication", writer.result(), "success")
+    it.check_equal("pglogical confirms that commit after its replication", writer.result(), "success")

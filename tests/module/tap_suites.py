@@ -77,7 +77,7 @@ def suite_run(it: Installation, suite: str) -> None:
             print(f"# {name} does not run: {OMITTED.get(name, 'it skips itself on this build')}")
             continue
         expected = ("fails" if name in DIFFERENCES else "passes", {"active", "passive"} if name in PARTLY_PASSIVE else {"active"})
-        it.check(f"{name} " + (f"differs: {DIFFERENCES[name]}" if name in DIFFERENCES else "passes"), (outcome, states), expected)
+        it.check_equal(f"{name} " + (f"differs: {DIFFERENCES[name]}" if name in DIFFERENCES else "passes"), (outcome, states), expected)
         if (outcome, states) != expected:
             kept = f"{TOP}/build/regression/tap-{it.major}-{suite}-{path.stem}"
             shutil.rmtree(kept, ignore_errors=True)

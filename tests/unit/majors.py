@@ -15,6 +15,9 @@ from typing import Any, Callable
 
 import ports
 
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from checks import Checks  # noqa: E402
+
 TOP = os.environ.get("TOP_SRCDIR", os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 BUILD = os.environ.get("TOP_BUILDDIR", os.path.join(TOP, "build", "tree"))
 ENGINE = os.path.join(BUILD, "tests", "cluster", "engine_try")
@@ -35,18 +38,14 @@ def as_vouch(value: object) -> str:
     return "%X/%X" % (number(text) >> 32, number(text) & 0xffffffff) if re.fullmatch("[0-9A-F]+/[0-9A-F]+", text) else text
 
 
-class Database:
+class Database(Checks):
     """A server of one major, and the engine's view of it."""
 
     def __init__(self, major: str, bindir: str, directory: str) -> None:
-        self.major, self.bindir, self.directory, self.failed = major, bindir, directory, 0
+        super().__init__("%s: PostgreSQL %s" % (NAME, major))
+        self.major, self.bindir, self.directory = major, bindir, directory
         self.data = directory + "/n1"
         self.port, self.k = ports.reserve(2), "0"
-
-    def check(self, name: str, good: object, why: object = "") -> None:
-        self.failed += not good
-        name = "%s: PostgreSQL %s: %s" % (NAME, self.major, name)
-        print("ok " + name if good else "not ok %s: %s" % (name, str(why)[:900]), flush=True)
 
     def engine(self, *words: str, check: bool = True, node: str = "n1") -> dict[str, str]:
         """What engine_try prints, as a dictionary of its first values."""

@@ -14,18 +14,20 @@ from typing import Any, Callable, Iterator
 
 import ports
 
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from checks import check, exit_code, script  # noqa: E402
+
 TOP = os.environ.get("TOP_SRCDIR", os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
 BUILD = os.environ.get("TOP_BUILDDIR", os.path.join(TOP, "build", "tree"))
 OWNER = pwd.getpwnam("postgres") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
 AS_OWNER: dict[str, Any] = {"user": OWNER.pw_uid, "group": OWNER.pw_gid, "extra_groups": []} if os.geteuid() == 0 else {}
-TEST = os.path.basename(sys.argv[0]).removeprefix("test_")
-failed = 0
 
 
-def check(name: str, good: object, why: object = "") -> None:
-    global failed
-    failed += not good
-    print("ok %s: %s" % (TEST, name) if good else "not ok %s: %s: %s" % (TEST, name, str(why)[:1500]), flush=True)
+def __getattr__(name: str) -> int:
+    """Provides `failed`, which tests/cluster/test_archive_backlog.py reads."""
+    if name != "failed":
+        raise AttributeError(name)
+    return script.failed
 
 
 def programs() -> str | None:
@@ -127,9 +129,9 @@ def run(*cases: Callable[[Pair], None]) -> int:
     """Runs the cases in order, on one pair."""
     bindir = programs()
     if not bindir:
-        print("skip %s: there is no PostgreSQL here" % TEST)
+        print("skip %s: there is no PostgreSQL here" % script.title)
         return 0
     with streaming(bindir) as pair:
         for case in cases:
             case(pair)
-    return failed > 0
+    return exit_code()
