@@ -14,7 +14,7 @@ static const char own[] =
 #include "guard_metadata.h"
 	;
 
-/* No network, no file: what an agent prints may name what it likes. */
+/* The metadata is untrusted, so the parser loads no URL or file. */
 static xmlDocPtr parse(const char *text, size_t length)
 {
 	return xmlReadMemory(text, (int)length, "meta-data", NULL,

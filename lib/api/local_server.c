@@ -14,7 +14,7 @@
 /* A server that replays its WAL takes the time that it needs. */
 enum { START_MS = 3600000 };
 
-/* One function on its way. */
+/* The state of one running call of the public interface. */
 struct work {
 	const struct vouch_call *call;
 	struct agent_caller caller;

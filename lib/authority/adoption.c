@@ -112,7 +112,7 @@ enum vouch_error_code vouch__adoption_check(struct vouch_context *context,
 
 /* --- an interrupted adoption ---------------------------------------------- */
 
-/* Its grant, from the CIB if that has it; NULL: there was none. */
+/* Returns an interrupted adoption's grant, preferably the CIB's, or NULL. */
 static const struct vouch_cluster_grant *interrupted(const struct adoption *it)
 {
 	const struct vouch_cluster_grant *last = vouch__granted_last(

@@ -59,8 +59,8 @@ static void contract_of_grant(const struct vouch_config *config,
 	vouch__revoked_add(config, grant->amendment.revoked, terms);
 }
 
-/* What a grant asks for may be more than the listed nodes can give: which one
- * is missing? */
+/* A grant's contract may need more nodes than are configured. Reports which of
+ * its nodes is missing. */
 static void grant_unfit_report(const struct vouch_config *config,
 			       const struct vouch_cluster_grant *grant,
 			       struct vouch_error *error)

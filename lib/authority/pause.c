@@ -114,8 +114,8 @@ void vouch__pause_close(struct vouch_happening *event, int64_t earliest_ms,
 
 /* --- until a commit is acknowledged --------------------------------------- */
 
-/* Do as many standbys have all that was written up to there as a commit waits
- * for? */
+/* Returns true if at least k streaming standbys have flushed the WAL up to
+ * `lsn`. */
 static int is_acknowledged(const struct vouch_config *config,
 			   const struct vouch_local *local, uint64_t lsn)
 {

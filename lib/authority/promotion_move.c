@@ -163,8 +163,8 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 	VOUCH_TRY(vouch__member_lists_choose(run->context, &run->permit, grant,
 					     run->error));
 	VOUCH_TRY(vouch__held_reads_begin(run->config, run->error));
-	/* What the cluster has and this journal has not, recovery finds there.
-	 */
+	/* If a crash leaves the grant only in the CIB, recovery finds the grant
+	 * there. */
 	VOUCH_TRY(vouch__gate_claim(run->context, &run->permit, grant,
 				    run->deadline, run->error));
 	code = vouch__receipts_await(run->context, run->permit.exempt,

@@ -74,8 +74,8 @@ static int is_open_in(const struct vouch_grants_seen *seen, uint64_t epoch)
 	return 0;
 }
 
-/* Has the cluster not heard yet how this one ended, or that its epoch was
- * disowned since (P6-S1)? */
+/* Returns true if the CIB still shows this grant as open, or does not show that
+ * its epoch was disowned (P6-S1). */
 static int is_news_for(const struct vouch_grants_seen *seen,
 		       const struct vouch_cluster_grant *grant)
 {
@@ -302,8 +302,8 @@ void vouch__grant_keep(struct vouch_context *context,
 	}
 }
 
-/* Also what was journalled already, but did not reach the cluster: there it
- * would stay open, and everybody else more careful than needed. */
+/* Also publishes a journalled outcome that has not reached the CIB. A grant
+ * that stays open there restricts the other nodes needlessly. */
 static enum vouch_error_code
 grant_resolve(struct vouch_context *context,
 	      const struct vouch_directory *directory, const char *incarnation,

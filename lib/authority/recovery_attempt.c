@@ -282,7 +282,7 @@ static int is_unreported(const struct vouch_ending *ending)
 	       (strcmp(ending->outcome, "failed") == 0 && ending->epoch);
 }
 
-/* What the promotion made is what the directory is on: no server ran since. */
+/* No server ran since the promotion, so the promotion made this timeline. */
 static void result_read(struct vouch_ending *ending,
 			const struct vouch_durable *durable)
 {

@@ -99,7 +99,7 @@ enum vouch_site_move_step
 vouch__site_move_step(const struct vouch_sites_facts *facts,
 		      const struct vouch_site_move *move);
 
-/* Has this site sealed, and not heard that the other site went on since? */
+/* Returns true if this site has sealed its WAL, and knows of no successor. */
 int vouch__site_seal_is_open(const struct vouch_sites_facts *facts);
 /* Only such a node may offer the seal in the CIB, which can be an older one. */
 int vouch__site_knows_last_primary(const struct vouch_sites_facts *facts);

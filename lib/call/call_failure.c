@@ -43,7 +43,7 @@ static void invariant_take(char *text, char from[FROM_SIZE])
 	cut(text, stands);
 }
 
-/* "does not run on n2: ..." asks for nothing. */
+/* In "does not run on n2: ...", the word "run" begins no advice. */
 static int begins_clause(const char *text, const char *at)
 {
 	static const char *const words[] = { " and ", " or ", "then ",
@@ -168,7 +168,7 @@ static void sentences_add(const struct vouch_call *call, const char *from,
 			  char *text, struct vouch_summary *summary)
 {
 	while (text[0] != '\0') {
-		/* One more is kept for what asks for the command. */
+		/* One sentence is reserved for the advice. */
 		size_t length = line_length(
 			text, summary->count + 2 >= VOUCH_SUMMARY_SENTENCES);
 

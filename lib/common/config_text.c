@@ -128,7 +128,7 @@ static const char *const blanks[] = {
 	"\357\273\277" /* a byte order mark */,
 };
 
-/* How long the blank is that begins there; 0: none does. */
+/* Returns the length in bytes of the white space character at `text`, or 0. */
 static size_t blank_at(const char *text)
 {
 	for (size_t i = 0; i < VOUCH_COUNT(blanks); i++) {
@@ -140,7 +140,7 @@ static size_t blank_at(const char *text)
 	return text[0] == '\240' ? 1 : 0;
 }
 
-/* How long the blank is that ends there. */
+/* Returns the length in bytes of the white space character before `end`. */
 static size_t blank_before(const char *start, const char *end)
 {
 	for (size_t length = 3; length > 0; length--) {

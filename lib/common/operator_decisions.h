@@ -85,7 +85,7 @@ void vouch__override_place(const char *text, enum vouch_word_kind kind,
  * The record is for people. It is no evidence, and the kernel never sees it.
  */
 
-/* Is there an upper bound in time, or why is there none? */
+/* Whether the data loss has an upper bound in time, and otherwise why not. */
 enum vouch_loss_bound {
 	VOUCH_BOUND_UNKNOWN = 0, /* the age of the data is unknown */
 	VOUCH_BOUND_PROVEN,

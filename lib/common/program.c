@@ -17,7 +17,7 @@
 
 enum {
 	REPORT = 3, /* the descriptor behind the standard streams */
-	HIGH = 10,  /* from here on none is in the way of these */
+	HIGH = 10,  /* copies from here on cannot collide with 0 to 3 */
 	PAUSE_MS = 5,
 	KILLED_MS = 5000,     /* a process may be blocked in the kernel */
 	DESCRIPTORS_MAX = 32, /* of a process that forks without an exec */
@@ -71,7 +71,7 @@ static int identity_take(const struct vouch_program *program)
 	return !program->as_root || vouch__privilege_raise(NULL) == VOUCH_OK;
 }
 
-/* A caller without standard streams has others under their numbers. */
+/* If the caller has no standard streams, other descriptors may be 0 to 2. */
 static int streams_take(const struct vouch_program *program)
 {
 	const int streams[] = { program->input, program->output,

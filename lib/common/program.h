@@ -23,14 +23,14 @@ struct vouch_program {
 	/* Not NULL: it gets the caller's, and these: "NAME=value", or "NAME"
 	 * for one that is taken away. */
 	const char *const *changes;
-	/* It runs as the database's user for good, who is never root, and what
-	 * it writes is that user's alone. NULL: it runs as the caller does. */
+	/* The program runs permanently as the database's user, never as root,
+	 * and its files are private. With NULL it runs as the caller. */
 	const struct vouch_config *owner;
 	/* Runs first in the child, and returns the environment to use. */
 	const char *const *(*prepare)(const struct vouch_config *owner,
 				      const char *const *environment);
 	int as_root;
-	int input, output, errors; /* 0: nothing is there, or heard */
+	int input, output, errors; /* 0 selects /dev/null */
 	int has_session;	   /* of its own, so that it has no terminal */
 	/* It is no child of the caller, who never has to wait for it. */
 	int is_orphan;

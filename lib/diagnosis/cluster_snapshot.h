@@ -158,15 +158,15 @@ struct look {
 	struct vouch_fencing_list fencing;
 	/* 1: Pacemaker on that member has not written its CIB to disk. */
 	uint8_t has_unwritten_cib[VOUCH_NODES_MAX];
-	/* Is the database here of a version that vouch knows? UNKNOWN without a
-	 * reason: there is none here. */
+	/* Whether vouch supports this node's PostgreSQL version. UNKNOWN
+	 * without an error means that this node has no database. */
 	enum vouch_answer version_known;
 	char version_error[VOUCH_TEXT_SIZE];
 	/* Problems with the members' host names, and with this node's
 	 * credentials in the next LOOK_DAYS; "" if there are none. */
 	struct vouch_error names, access;
-	/* The next start of this node's server: "" when nothing is in its way;
-	 * and what it would be given instead of what is configured. */
+	/* The obstacle to the next start of this node's server, or "", and the
+	 * settings that vouch would raise for that start. */
 	struct vouch_error start;
 	char start_remark[VOUCH_TEXT_SIZE];
 	/* "" when this node's server has room for all members' connections; and

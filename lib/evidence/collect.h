@@ -93,8 +93,7 @@ enum {
 void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
 		      struct vouch_deadline deadline,
 		      struct vouch_probe *probes);
-/* The same, and for people why one does not answer, by configuration as well.
- */
+/* Also reports why each probe has failed, in the order of the configuration. */
 void vouch__probe_all_with_errors(struct vouch_context *context,
 				  const uint8_t *wanted,
 				  struct vouch_deadline deadline,

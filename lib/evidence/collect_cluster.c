@@ -310,7 +310,7 @@ void vouch__collect_published(struct vouch_collection *collection,
 	collection->notes_unread = 1;
 }
 
-/* Did the cluster's newest operation there find a standby? */
+/* Returns true if Pacemaker's last operation on that node found a standby. */
 static int is_said_to_run(const struct vouch_operations *operations)
 {
 	return operations->condition == VOUCH_PRESENT &&
@@ -369,7 +369,7 @@ void vouch__collect_stopped(struct vouch_collection *collection,
 
 	if (!context->cluster || !is_any_stopped(collection, published))
 		return;
-	/* When that fails, it is unknown as well what the members noted. */
+	/* If this read fails, the members' observations are unknown too. */
 	vouch__collect_published(collection, published);
 	VOUCH_EACH (attribute, published->by, published->count) {
 		uint8_t at;

@@ -114,7 +114,7 @@ static void further_raise(struct vouch_loss *loss, uint32_t timeline,
 		loss->further_bytes = lsn - loss->lsn;
 }
 
-/* What any member has or had of this timeline, the primary had as well. */
+/* The primary had all the WAL of its timeline that any member has or had. */
 static void others_compare(const struct vouch_evidence *evidence,
 			   struct vouch_loss *loss)
 {

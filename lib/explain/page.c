@@ -231,8 +231,8 @@ static void differences_write(FILE *out, struct json_object *differences)
 	(void)fputs(count > 0 ? "</ul>\n" : "", out);
 }
 
-/* In front of everything: a verdict on what is not so must not be taken for one
- * on what is (P6-A3). */
+/* This section comes first, so that no reader takes a hypothetical verdict for
+ * a real one (P6-A3). */
 static void supposed_write(FILE *out, struct json_object *supposed)
 {
 	struct json_object *before = json_object_object_get(supposed, "before");

@@ -26,12 +26,11 @@ struct vouch_context {
 	const struct vouch_cluster_ops *cluster_ops; /* NULL: none */
 	struct vouch_cluster *cluster;		     /* NULL: not open */
 	struct vouch_journal *journal;		     /* NULL: not open */
-	int asks; /* ... and what it takes to ask the servers is kept meanwhile
-		   */
+	int asks; /* the engine keeps its connections to the servers open */
 	/* The authorizations and overrides that the last collection counted. */
 	struct vouch_word_list words;
-	/* As the last collection found it: a watchdog's timer may stand for a
-	 * machine; unknown as well when nobody could be asked. */
+	/* Whether a watchdog timeout may have replaced a fence device, as the
+	 * last collection found. UNKNOWN includes a failed query. */
 	enum vouch_answer watchdog;
 	struct vouch_fence_devices devices; /* ... and what they prove */
 	struct vouch_member_lists lists;    /* ... and peers/member_lists.h */

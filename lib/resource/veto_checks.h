@@ -26,13 +26,13 @@ int veto_promote_failed(struct vouch_context *context, struct agent *agent,
 			const char *which);
 /* Returns true if a failed promotion is that online node's newest operation. */
 int veto_is_newest(const struct vouch_cluster_node *node);
-/* Is it one that succeeded, or did a monitor find a primary there since? */
+/* Returns true if the node's last operation promoted it, or found a primary. */
 int veto_was_promoted(struct vouch_context *context, struct agent *agent,
 		      const char *node);
-/* Is more in this node's way than that another one is the primary? */
+/* Returns true if this node has an obstacle other than the running primary. */
 int veto_stands(struct vouch_context *context, struct agent *agent,
 		const struct vouch_local *local);
-/* Takes that failure from the cluster's record, so that it may ask again. */
+/* Cleans up the failed promotion, so that Pacemaker may request it again. */
 void veto_failure_forget(struct vouch_context *context, struct agent *agent,
 			 const char *node);
 /* The same of each node whose failure is answered by now. With on-fail=block

@@ -50,7 +50,7 @@ vouch__state_store(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_remove(const struct vouch_config *config,
 		    enum vouch_state_file file, struct vouch_error *error);
-/* The same for what is seldom there: nothing is written where there is none. */
+/* Removes a file that seldom exists. An absent file causes no write. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_forget(const struct vouch_config *config,
 		    enum vouch_state_file file, struct vouch_error *error);

@@ -94,7 +94,7 @@ static int is_of_the_moment(const struct vouch_finding *finding)
 	       finding->reason == VOUCH_R_ROWS_EARLY;
 }
 
-/* Is the second one there only because of the first? */
+/* Returns true if the second finding is only a consequence of the first. */
 static int follows(const struct vouch_finding *first,
 		   const struct vouch_finding *second)
 {

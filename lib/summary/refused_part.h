@@ -46,7 +46,7 @@ void vouch__refused_choose(struct vouch_refused *refused);
 /* The easiest remedy that does without that node; NULL: there is none. */
 const struct vouch_remedy *
 vouch__refused_without(const struct vouch_refused *refused, uint8_t node);
-/* Does it end by itself? */
+/* Returns true if the remedy only consists of waiting. */
 int vouch__refused_is_wait(const struct vouch_remedy *set);
 
 /* "remedy 2": where the verdict document has it. */
@@ -56,7 +56,7 @@ const char *vouch__refused_from(const struct vouch_refused *refused,
 /* How a node comes back that does not answer: "Start n1 and its cluster". */
 void vouch__refused_back(const struct vouch_refused *refused, uint8_t node,
 			 char *text, size_t size);
-/* What lets the node be asked again, after `first` succeeded; "": at once. */
+/* Adds the command that retries the promotion, after `first` if that is set. */
 void vouch__refused_again(struct vouch_refused *refused, const char *first);
 /* The same, after the operator's confirmation that a node is off. */
 void vouch__refused_off(struct vouch_refused *refused, uint8_t node);

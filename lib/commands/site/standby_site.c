@@ -455,8 +455,8 @@ static uint32_t speaker_find(const struct site_view *view)
 	return i;
 }
 
-/* Clients wait from the primary's stop on, so this node asks often, and only
- * that one. */
+/* Clients wait as soon as the primary stops, so this node polls at short
+ * intervals, and queries only `speaker`. */
 static enum vouch_error_code seal_await(struct site_run *it, uint32_t speaker)
 {
 	const struct vouch_deadline end = vouch__deadline_in(AWAIT_MS);

@@ -174,9 +174,9 @@ struct vouch_granted {
 	int is_cib_of_another; /* ... and it is one of the CIB */
 };
 
-/* Reads both. The result is the journal's; `error` is about what could not be
- * read, and what could is there all the same. Grants of other histories are
- * left out. */
+/* Reads the grants of the CIB and of the journal, and returns the journal's
+ * result. If one read fails, `error` describes that failure, and the other
+ * grants are still filled in. Grants of other histories are left out. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__granted_read(struct vouch_context *context,
 		    struct vouch_deadline deadline,

@@ -73,13 +73,13 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__candidate_fencings_note(
 	const struct vouch_fencing_list *history,
 	struct vouch_deadline deadline, struct vouch_error *error);
 
-/* Was it noted of that member a moment ago, before the demotion that made way
- * for it? */
+/* Returns true if a fencing snapshot for that candidate was stored a moment
+ * ago, before the demotion of its predecessor. */
 int vouch__candidate_fencings_are_noted(const struct vouch_config *config,
 					const struct vouch_member *candidate);
 
-/* Journals what was noted as the snapshot of that grant's epoch, where it is of
- * the server that claimed it and the journal has none. */
+/* Journals the stored snapshot for the grant's epoch, if the snapshot is of the
+ * server that claimed the epoch, and the journal has none for that epoch. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__candidate_fencings_settle(struct vouch_context *context,
 				 const struct vouch_cluster_grant *grant,

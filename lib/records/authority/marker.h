@@ -89,8 +89,8 @@ enum vouch_marker_verdict {
 /* "older-than-peer" and so on; never NULL. */
 const char *vouch__marker_verdict_name(enum vouch_marker_verdict verdict);
 
-/* What others show. Zero and empty: nobody could be asked, which proves nothing
- * either way. Epochs are of grants that are not void. */
+/* The other sources' view of this node. Zero or empty means that a source did
+ * not respond, which proves nothing. The epochs omit void grants. */
 struct vouch_witness {
 	uint64_t system_id;
 	char incarnation[VOUCH_NAME_SIZE];

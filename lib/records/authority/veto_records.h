@@ -100,8 +100,8 @@ enum vouch_next_step {
 	 * No standby has acknowledged the WAL that only this node has, and that
 	 * WAL would prevent their promotion (rule 550). */
 	VOUCH_NEXT_STAY_DOWN = 32,
-	/* Authority moved, and only what follows was cut short: its monitor
-	 * goes on from there. */
+	/* The promotion took effect, and only its last steps were interrupted.
+	 * The monitor operation completes them. */
 	VOUCH_NEXT_GO_ON = 64,
 };
 

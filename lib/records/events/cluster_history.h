@@ -95,7 +95,7 @@ vouch__happening_write(const struct vouch_happening *happening);
 
 /* Is it the grant with which `vouch begin-new_history` began a new history? */
 int vouch__happening_is_beginning(const struct vouch_happening *happening);
-/* Are the two one? */
+/* Returns true if both records describe the same event. */
 int vouch__happening_is_same(const struct vouch_happening *a,
 			     const struct vouch_happening *b);
 /* Takes over what `from` knows better. 1: it knew something. */

@@ -237,8 +237,8 @@ int vouch__cib_goes_with_records(const xmlNode *cib, const xmlNode *element,
 
 /* --- all of it ------------------------------------------------------------ */
 
-/* What stands below a chosen element goes with it. A reference has the id of
- * what it refers to, so its path names its parent as well. */
+/* A chosen element includes its descendants. A reference has the same id as its
+ * target, so each XPath also names the parent. */
 static void chosen_write(const xmlNode *cib, const xmlNode *parent,
 			 const char *name, vouch_cib_choice *is_chosen,
 			 FILE *out)

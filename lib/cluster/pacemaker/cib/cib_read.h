@@ -33,7 +33,7 @@ int vouch__cib_promotion_failed(const xmlNode *node_state,
 struct vouch_degraded vouch__cib_degraded_read(const xmlNode *node_state,
 					       const char *resource);
 
-/* Does Corosync run there, and Pacemaker not? NULL: no. */
+/* Returns true if the node runs Corosync without Pacemaker. NULL is false. */
 int vouch__cib_only_votes(const xmlNode *node_state);
 
 /* Reads the newest operation that failed, and what the operations show about
@@ -42,8 +42,8 @@ void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
 			     struct vouch_node_state *node,
 			     struct vouch_resource_state *state);
 
-/* Is anything recorded as active below a node_state? Of what is not managed
- * only the resource itself counts. */
+/* Returns true if the node_state shows an active resource. Unmanaged resources
+ * other than `resource` are ignored. */
 int vouch__cib_is_active_there(const xmlNode *cib, const xmlNode *node_state,
 			       const char *resource, const char *node);
 
@@ -52,8 +52,8 @@ enum vouch_answer vouch__cib_managed_read(const xmlNode *cib,
 					  const char *resource,
 					  const char *node);
 
-/* 1 and the promotion score of the resource on the node, 0 when it has none,
- * -1 when what stands there is no score. */
+/* Reads the resource's promotion score on the node, and returns 1. Returns 0 if
+ * there is no score, and -1 if the value is invalid. */
 int vouch__cib_score_read(const xmlNode *cib, const char *resource,
 			  const char *node, int *score);
 

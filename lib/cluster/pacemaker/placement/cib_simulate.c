@@ -293,8 +293,8 @@ static void constraints_find(struct causes *causes, const xmlNode *cib,
 	}
 }
 
-/* The wrong way round: the database follows what was to follow it. What does
- * follow the database is never named, as clients need it there. */
+/* Finds constraints that colocate the database with another resource. The
+ * reverse constraints are not reported, because clients need them. */
 static void colocations_find(struct causes *causes, const xmlNode *cib,
 			     const char *clone)
 {

@@ -243,8 +243,8 @@ uint64_t vouch__cib_digest(const xmlNode *cib, const char *name)
 	const xmlNode *configuration = vouch__xml_first(cib, "configuration");
 	uint64_t digest = UINT64_C(0xcbf29ce484222325);
 
-	/* Of the record that all databases share: is one of this one's in
-	 * doubt? */
+	/* All databases share the generation record. Only this database's part
+	 * of that record enters the digest. */
 	vouch__cib_generation_read(cib, name, &generation);
 	digest = bytes_add(digest, &generation.doubted,
 			   sizeof(generation.doubted));

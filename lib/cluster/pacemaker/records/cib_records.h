@@ -144,8 +144,8 @@ int vouch__raise_history_add(xmlNode *update, uint64_t raised,
 /* Is the configuration whole, for the database `name`? */
 void vouch__cib_generation_read(const xmlNode *cib, const char *name,
 				struct vouch_generation *generation);
-/* What to write when it is raised to `now`: what was in doubt stays so, but for
- * the database `settles` (NULL: none). 0 when there is no room. */
+/* Formats the record for the generation `now`. Only the database `settles`, if
+ * not NULL, ceases to be in doubt. Returns 0 if `text` is too small. */
 int vouch__generation_write(const struct vouch_generation *from,
 			    const char *settles, uint64_t now,
 			    char text[VOUCH_GENERATION_SIZE]);

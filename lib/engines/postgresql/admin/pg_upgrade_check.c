@@ -386,7 +386,7 @@ enum vouch_error_code vouch__pg_upgrade_log(const struct vouch_upgrade_job *job,
 	return VOUCH_OK;
 }
 
-/* What an attempt that failed has left there goes with its draft. */
+/* Checks the space for WAL, unless a failed attempt has left its WAL there. */
 static enum vouch_error_code log_check(const struct vouch_upgrade_job *job,
 				       struct vouch_error *error)
 {

@@ -43,8 +43,8 @@ static const char question[] =
 	" current_setting('summarize_wal', true) = 'on'," VOUCH_PG_MAY_REWIND(
 		"current_user") " FROM pg_stat_get_archiver() a";
 
-/* Each column a list: what is decoded there alone, what goes with a promotion,
- * and what streams. On a standby the second are the copies. */
+/* The first three columns list logical slots, failover slots and physical
+ * slots. On a standby, the failover slots are the synchronized copies. */
 #define SLOTS_OF_OTHERS                                                        \
 	" FROM pg_replication_slots WHERE NOT temporary"                       \
 	" AND NOT " VOUCH_PG_IS_OWN_SLOT

@@ -143,7 +143,7 @@ static int ahead_find(const struct vouch_config *config,
 	       walk(config, &wal, &control, deadline, place);
 }
 
-/* What the data directory's own links lead to, which was there once. */
+/* Finds a link to the WAL directory or a tablespace whose target is missing. */
 static int linked_find(const struct vouch_config *config,
 		       struct vouch_lack *lack)
 {

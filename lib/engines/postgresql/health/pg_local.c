@@ -295,7 +295,7 @@ static int health_read(const PGresult *result, struct vouch_local *local)
 	local->receiving = vouch__pg_value_answer(result, 0, RECEIVING);
 	local->waits_for_log =
 		vouch__pg_value_answer(result, 0, WAITS_FOR_LOG) == VOUCH_YES;
-	/* Neither changes what is pinned: it is for people to know. */
+	/* These two remarks only inform the operator. */
 	if (!PQgetisnull(result, 0, ATTEMPTED))
 		add(local->remarks, sizeof(local->remarks),
 		    "ignored, because the server's command line takes "

@@ -419,8 +419,8 @@ static enum vouch_error_code reach(const struct vouch_config *config,
 		       : code;
 }
 
-/* What is wrong is only who may read it. Whatever cannot be read is none of
- * ours. */
+/* Returns true if the epoch's rows are complete, so that only privileges can be
+ * missing. Rows that cannot be read count as incomplete. */
 static int stands_whole(PGconn *connection, const struct vouch_epoch *epoch,
 			struct vouch_deadline deadline)
 {

@@ -72,8 +72,8 @@ static int primary_ask(const struct vouch_config *config,
 			 NULL, 0, deadline, names);
 }
 
-/* A copy is only kept where its server still has what the slot needs. So the
- * old slots' part of that is held by others, as long as this session lasts. */
+/* A synchronized slot is only kept if the server still has the WAL and catalog
+ * rows that it needs. Temporary copies of the old slots retain those. */
 static const char hold_sql[] =
 	"SELECT pg_copy_logical_replication_slot(slot_name,"
 	" 'vouchhold' || row_number() OVER (), true) FROM pg_replication_slots"
@@ -110,8 +110,8 @@ static void copies_await(PGconn *own, const char *const *names,
 	}
 }
 
-/* The session's end is the end of what it holds: it is none of those that are
- * kept. */
+/* The temporary slots must end with this session, so the function uses no
+ * pooled connection. */
 static void slots_replace(const struct vouch_config *config, const char *names,
 			  struct vouch_deadline deadline)
 {

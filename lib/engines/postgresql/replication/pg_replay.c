@@ -10,8 +10,8 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
 
-/* What ALTER SYSTEM had before: a value, or nothing. As long as the file is
- * there, the delay is to be given back. */
+/* This file keeps the delay that ALTER SYSTEM had set, if any. While the file
+ * exists, that delay still has to be restored. */
 #define KEPT "vouch.delay"
 
 enum { VALUE_SIZE = 64 };

@@ -22,8 +22,7 @@ static void name_make(const char *member, char name[VOUCH_NAME_SIZE])
 	for (size_t i = 0; i < length && i < READABLE; i++) {
 		char letter = (char)tolower((unsigned char)member[i]);
 
-		/* Members whose names differ in capitals only there are none.
-		 */
+		/* No two members have names that differ only in case. */
 		if (strchr(".-", letter) != NULL) {
 			letter = '_';
 			changed = 1;

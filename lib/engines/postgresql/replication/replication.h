@@ -220,9 +220,9 @@ void vouch__pg_turn_release(void *turn);
 void vouch__pg_failover_slots_renew(const struct vouch_config *config,
 				    const struct vouch_member *primary,
 				    struct vouch_deadline deadline);
-/* Which failover slots of the one would be missing on the other, were it the
- * primary now? Their names, separated by commas; empty: none. VOUCH_E_STATE:
- * those, and the standby copies none as it is configured. */
+/* Lists the primary's failover slots that `standby` would lack after a
+ * promotion, separated by commas. VOUCH_E_STATE also means that the standby's
+ * settings prevent slot synchronization. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_failover_slots_missing(
 	const struct vouch_config *config, const struct vouch_member *primary,
 	const struct vouch_member *standby, struct vouch_deadline deadline,
