@@ -8,6 +8,7 @@
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
 #include "common/program.h"
+#include "engines/postgresql/unprivileged.h"
 #include "log/log.h"
 #include "resource/agent.h"
 #include "resource/parameters.h"
@@ -98,10 +99,23 @@ static int may_do_without_libpq(const char *action)
 	return strcmp(action, "notify") == 0 && agent_notify_is("pre", NULL);
 }
 
+static int libpq_refuse(const char *action, const struct vouch_error *error,
+			enum ocf_exitcode *code)
+{
+	*code = PCMK_OCF_NOT_INSTALLED;
+	if (strcmp(action, "validate-all") == 0)
+		agent_reason("%s", error->text);
+	else
+		*code = agent_parameters_refuse(1, action, error);
+	return 0;
+}
+
 /* Returns false, and the action's result, if the agent cannot be used. */
 static int agent_load(struct agent *agent, const char *action,
 		      enum ocf_exitcode *code)
 {
+	const int is_monitor = strcmp(action, "monitor") == 0;
+	const struct vouch_deadline libpq = vouch__deadline_in(LIBPQ_MS);
 	struct vouch_error error = { 0 };
 	char name[VOUCH_NAME_SIZE];
 
@@ -114,16 +128,9 @@ static int agent_load(struct agent *agent, const char *action,
 	agent->engine = vouch__engine_find("postgresql");
 	agent->policy = agent_policy;
 	agent->give_way = vouch__give_way;
-	if (!may_do_without_libpq(action) &&
-	    vouch__libpq_await(vouch__deadline_in(LIBPQ_MS), &error) !=
-		    VOUCH_OK) {
-		*code = PCMK_OCF_NOT_INSTALLED;
-		if (strcmp(action, "validate-all") == 0)
-			agent_reason("%s", error.text);
-		else
-			*code = agent_parameters_refuse(1, action, &error);
-		return 0;
-	}
+	if (!is_monitor && !may_do_without_libpq(action) &&
+	    vouch__libpq_await(libpq, &error) != VOUCH_OK)
+		return libpq_refuse(action, &error, code);
 	agent->deadline = agent_deadline();
 	if (agent_parameters_read(agent, name, action, &error) != VOUCH_OK) {
 		*code = agent_parameters_refuse(is_left_out(agent, action),
@@ -134,6 +141,13 @@ static int agent_load(struct agent *agent, const char *action,
 	agent->config.may_drop_root = agent_only_stops_or_checks(action);
 	vouch__environment_fit(&agent->config);
 	vouch__members_locate(&agent->config);
+	/* A fork without libpq is cheaper, so only the child loads it. That one
+	 * child serves all of the monitor's calls. */
+	if (is_monitor)
+		vouch__questions_begin(agent->engine);
+	if (is_monitor && vouch__pg_library_await(&agent->config, libpq,
+						  &error) == VOUCH_E_CONFIG)
+		return libpq_refuse(action, &error, code);
 	if (!is_to_leave_alone(agent, action, &error))
 		return 1;
 	*code = agent_parameters_refuse(0, action, &error);
@@ -189,6 +203,7 @@ static enum ocf_exitcode agent_metadata(void)
  * monitor's query. */
 static void leave_at_once(enum ocf_exitcode code)
 {
+	vouch__questions_end(vouch__engine_find("postgresql"));
 	(void)fflush(NULL);
 	_exit((int)code);
 }

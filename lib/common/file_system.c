@@ -209,11 +209,13 @@ void vouch__whole_owner_keep(uid_t writer, const char *path)
 
 	/* Without root, the file keeps its writer as its owner. */
 	if (paths_find(path, real, parent, new) && lstat(real, &old) == 0 &&
-	    (fd = open(new, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)) >= 0 &&
+	    (fd = open(new, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)) >=
+		    0 &&
 	    fstat(fd, &made) == 0 && S_ISREG(made.st_mode) &&
 	    made.st_uid == writer && made.st_nlink == 1)
 		(void)!vouch__privilege_as_root(
-			owner_set, (int[]){ fd, (int)old.st_uid, (int)old.st_gid },
+			owner_set,
+			(int[]){ fd, (int)old.st_uid, (int)old.st_gid },
 			VOUCH_IGNORED);
 }
 

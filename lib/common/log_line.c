@@ -35,7 +35,8 @@ void vouch__log_line(const char *function, const char *file, int line,
 			prepare();
 		if (VOUCH_LIBQB(qb_log_from_external_source))
 			VOUCH_LIBQB(qb_log_from_external_source)
-		(function, file, "%s", (uint8_t)priority, (uint32_t)line, 0, text);
+		(function, file, "%s", (uint8_t)priority, (uint32_t)line, 0,
+		 text);
 	}
 	errno = number;
 }

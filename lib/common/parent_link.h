@@ -13,13 +13,13 @@
 
 /* The comments give the meaning of `number` and `text`. */
 enum vouch_child_request_kind {
-	VOUCH_CHILD_RETURN = 1,   /* the call's outputs follow */
-	VOUCH_CHILD_LOG,	    /* the priority, and the line */
-	VOUCH_CHILD_REPORT,	    /* the callback, and its text */
-	VOUCH_CHILD_SERVICE,	    /* a new server's process, or 0 */
+	VOUCH_CHILD_RETURN = 1,	  /* the call's outputs follow */
+	VOUCH_CHILD_LOG,	  /* the priority, and the line */
+	VOUCH_CHILD_REPORT,	  /* the callback, and its text */
+	VOUCH_CHILD_SERVICE,	  /* a new server's process, or 0 */
 	VOUCH_CHILD_SERVICE_LOCK, /* neither */
-	VOUCH_CHILD_UNIT_RESET,   /* the text names a failed unit */
-	VOUCH_CHILD_OWNER,	    /* the text names a file that is replaced */
+	VOUCH_CHILD_UNIT_RESET,	  /* the text names a failed unit */
+	VOUCH_CHILD_OWNER,	  /* the text names a file that is replaced */
 };
 
 struct vouch_child_request {

@@ -97,10 +97,14 @@ DIR *opendir(const char *path)
 int connect(int fd, __CONST_SOCKADDR_ARG to, socklen_t size)
 {
 	char port[16];
+	int type = 0;
 
 	(void)snprintf(port, sizeof(port), "%d",
 		       ntohs(to.__sockaddr_in__->sin_port));
-	note("connect", AT_FDCWD,
+	/* A datagram socket only finds the route to an address. */
+	(void)getsockopt(fd, SOL_SOCKET, SO_TYPE, &type,
+			 &(socklen_t){ sizeof(type) });
+	note(type == SOCK_DGRAM ? "route" : "connect", AT_FDCWD,
 	     to.__sockaddr__->sa_family == AF_UNIX
 		     ? to.__sockaddr_un__->sun_path
 		     : port);

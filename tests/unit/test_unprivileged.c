@@ -145,17 +145,17 @@ void __wrap_vouch__pg_kept_slots_list(const struct vouch_config *unused,
 		slots->items[0].kind = VOUCH_ITEM_KIND_COUNT;
 }
 
-enum vouch_error_code
-__wrap_vouch__pg_history_read(const struct vouch_config *unused,
-			      uint32_t timeline, struct vouch_timelines *history,
-			      struct vouch_error *error)
+enum vouch_error_code __wrap_vouch__pg_history_read(
+	const struct vouch_config *unused, uint32_t timeline,
+	struct vouch_timelines *history, struct vouch_error *error)
 {
 	struct vouch_switch *list = calloc(LONG_HISTORY, sizeof(*list));
 
 	(void)unused, (void)error;
 	call_begin();
 	list[LONG_HISTORY - 1].end_lsn = 42;
-	*history = (struct vouch_timelines){ timeline, LONG_HISTORY, list, list };
+	*history =
+		(struct vouch_timelines){ timeline, LONG_HISTORY, list, list };
 	return VOUCH_OK;
 }
 
@@ -207,9 +207,9 @@ static void child_run(void (*work)(void))
 static void kill_and_await(pid_t process)
 {
 	assert_int_equal(kill(process, SIGKILL), 0);
-	assert_int_equal(
-		waitid(P_PID, (id_t)process, &(siginfo_t){ 0 }, WEXITED | WNOWAIT),
-		0);
+	assert_int_equal(waitid(P_PID, (id_t)process, &(siginfo_t){ 0 },
+				WEXITED | WNOWAIT),
+			 0);
 }
 
 /* --- results --- */
@@ -289,7 +289,8 @@ static void an_inventory_arrives_whole_or_is_marked(void)
 	assert_string_equal(slots.items[0].name, "old");
 	assert_string_equal(slots.items[1].detail, "a\nb");
 	assert_int_equal(slots.items[1].bytes, 7);
-	assert_true(slots.is_listed[VOUCH_ITEM_SLOT] && !slots.is_out_of_memory);
+	assert_true(slots.is_listed[VOUCH_ITEM_SLOT] &&
+		    !slots.is_out_of_memory);
 	for (int i = 0; i < 3; i++) {
 		in_child = i == 0 ? abort : NULL; /* gives an item no kind */
 		shared->kills = i == 1;
@@ -453,8 +454,9 @@ static char path[2 * VOUCH_PATH_SIZE];
 
 static void file_replace(void)
 {
-	if (vouch__whole_write(&(struct vouch_whole_file){ path, "new", 0, 0, 0 },
-			       VOUCH_IGNORED) != VOUCH_OK)
+	if (vouch__whole_write(
+		    &(struct vouch_whole_file){ path, "new", 0, 0, 0 },
+		    VOUCH_IGNORED) != VOUCH_OK)
 		_exit(1);
 }
 
@@ -476,10 +478,10 @@ static void root_gives_away_only_a_new_file_of_the_user(void)
 	const uid_t third = 1;
 
 	VOUCH_PRINT(path, "%s/file", config.pgdata);
-	assert_int_equal(close(creat("file", 0644)) || chown("file", third, 0) ||
-				 close(creat("roots", 0644)) ||
-				 chmod("roots", 0666),
-			 0);
+	assert_int_equal(
+		close(creat("file", 0644)) || chown("file", third, 0) ||
+			close(creat("roots", 0644)) || chmod("roots", 0666),
+		0);
 	begin();
 	child_run(file_replace);
 	assert_true(vouch__whole_is(path, "new"));

@@ -126,7 +126,7 @@ enum vouch_error_code upgrade_recheck(struct upgrading *it)
 struct conversion {
 	struct upgrading *it;
 	struct impact impact;
-	struct vouch_pg_carry carry;
+	struct vouch_inventory carry;
 };
 
 static enum vouch_error_code old_read(const struct vouch_config *old,
@@ -213,7 +213,7 @@ enum vouch_error_code upgrade_convert(struct upgrading *it)
 			&it->job, &it->record.to.system_id, it->error);
 	if (code == VOUCH_OK)
 		code = new_visit(&work);
-	vouch__pg_carry_free(&work.carry);
+	vouch__inventory_free(&work.carry);
 	impact_free(&work.impact);
 	return code;
 }

@@ -9,7 +9,6 @@
  * 17 on pg_upgrade migrates the slots, and accepts no unconfirmed change.
  */
 #include "commands/new_history/upgrading.h"
-#include "engines/postgresql/client/client.h"
 #include "engines/postgresql/unprivileged.h"
 
 /* Consumers usually report their position every 10 seconds. */
@@ -202,16 +201,16 @@ void upgrade_slots_name(struct impact *impact)
 }
 
 static void standby_slots_name(struct upgrading *it, const char *node,
-			       const PGresult *slots)
+			       const struct vouch_inventory *slots)
 {
 	char name[3 * VOUCH_NAME_SIZE];
 
-	for (int row = 0; row < PQntuples(slots); row++) {
-		const char *slot = PQgetvalue(slots, row, 0);
+	VOUCH_EACH (item, slots->items, slots->count) {
+		const char *slot = item->name;
 
 		/* Both names have at most 63 bytes. */
 		VOUCH_PRINT(name, "%.63s/%.63s", node, slot);
-		if (vouch__pg_value_answer(slots, row, 1) == VOUCH_YES)
+		if (strcmp(item->value, "t") == 0)
 			impact_destroys(&it->impact, VOUCH_ITEM_SLOT, name,
 					"The logical replication slot %s on "
 					"the standby %s is lost.",
@@ -235,18 +234,16 @@ enum vouch_error_code upgrade_standby_slots_name(struct upgrading *it)
 	const struct vouch_config *config = &it->job.from;
 
 	VOUCH_EACH (member, config->members, config->member_count) {
-		VOUCH_PG_CONNECTION(connection);
-		VOUCH_PG_RESULT(slots);
+		VOUCH_INVENTORY(slots);
 
 		if (strcmp(member->name, config->node) == 0)
 			continue;
-		VOUCH_TRY(vouch__pg_connect_member(config, member,
-						   vouch__branch_soon(),
-						   &connection, it->error));
-		VOUCH_TRY(vouch__pg_select(connection, sql,
-					   vouch__branch_soon(), &slots,
-					   it->error));
-		standby_slots_name(it, member->name, slots);
+		VOUCH_TRY(vouch__inventory_query(
+			config, member, config->database, VOUCH_ITEM_SLOT, sql,
+			vouch__branch_soon(), &slots, it->error));
+		if (slots.is_out_of_memory)
+			return VOUCH_NO_MEMORY(it->error);
+		standby_slots_name(it, member->name, &slots);
 	}
 	return VOUCH_OK;
 }

@@ -86,16 +86,17 @@ static enum vouch_error_code database_ask(struct setup_run *it,
 					  const char *name,
 					  struct vouch_inventory *needs)
 {
-	VOUCH_TRY(vouch__inventory_query(it->config, name, VOUCH_ITEM_FILE,
-					 software, setup_soon(), needs,
-					 &it->error));
-	VOUCH_TRY(vouch__inventory_query(it->config, name, VOUCH_ITEM_SETTING,
-					 locales, setup_soon(), needs,
-					 &it->error));
+	VOUCH_TRY(vouch__inventory_query(it->config, NULL, name,
+					 VOUCH_ITEM_FILE, software,
+					 setup_soon(), needs, &it->error));
+	VOUCH_TRY(vouch__inventory_query(it->config, NULL, name,
+					 VOUCH_ITEM_SETTING, locales,
+					 setup_soon(), needs, &it->error));
 	if (strcmp(name, it->config->database) != 0)
 		return VOUCH_OK;
-	return vouch__inventory_query(it->config, name, VOUCH_ITEM_TABLESPACE,
-				      sizes, setup_soon(), needs, &it->error);
+	return vouch__inventory_query(it->config, NULL, name,
+				      VOUCH_ITEM_TABLESPACE, sizes,
+				      setup_soon(), needs, &it->error);
 }
 
 static int is_in_data_directory(const struct vouch_config *config,

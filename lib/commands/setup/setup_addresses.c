@@ -100,7 +100,7 @@ static enum vouch_error_code listening_check(struct setup_run *it,
 	    (!it->is_begun && strstr(it->seen.lacking, "listen_addresses")))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__inventory_query(
-		it->config, it->config->database, VOUCH_ITEM_SETTING,
+		it->config, NULL, it->config->database, VOUCH_ITEM_SETTING,
 		"SHOW listen_addresses", setup_soon(), &result, &it->error));
 	list = result.count == 1 ? result.items[0].name : "";
 	if (vouch__list_has(list, ", ", "*") ||

@@ -170,14 +170,9 @@ enum ocf_exitcode agent_monitor(struct agent *agent)
 {
 	const enum agent_action probe =
 		agent_is_unmanaged(agent) ? AGENT_CHECK : AGENT_PROBE;
-	enum ocf_exitcode code;
 
-	/* One child then serves all of the monitor's calls. */
-	vouch__questions_begin(agent->engine);
-	code = action_run(agent, agent_is_probe() ? probe : AGENT_MONITOR,
+	return action_run(agent, agent_is_probe() ? probe : AGENT_MONITOR,
 			  agent_monitor_begin, NULL);
-	vouch__questions_end(agent->engine);
-	return code;
 }
 
 enum ocf_exitcode agent_notify(struct agent *agent)

@@ -7,17 +7,11 @@
 #include <sys/wait.h>
 
 #include "common/file_system.h"
-#include "engines/postgresql/admin/upgrade.h"
-#include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
-#include "engines/postgresql/promotion/promotion.h"
-#include "engines/postgresql/rejoin/rejoin.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/server.h"
-#include "engines/postgresql/wal/numbering.h"
-#include "engines/postgresql/wal/wal.h"
+#include "engines/postgresql/unprivileged/child.h"
+#define VOUCH_KEEPS_NAMES
+#include "engines/postgresql/unprivileged.h"
 
 enum { PAUSE_MS = 50, STOP_MS = 600000 };
 
@@ -72,11 +66,11 @@ static int server_spawn(const struct vouch_config *config,
 }
 
 /* Returns when the server has left recovery. */
-static enum vouch_error_code server_open(const struct vouch_config *config,
-					 const char *const *settings,
-					 enum vouch_pg_archiving archiving,
-					 struct vouch_deadline deadline,
-					 struct vouch_error *error)
+enum vouch_error_code vouch__pg_isolated_open(const struct vouch_config *config,
+					      const char *const *settings,
+					      enum vouch_pg_archiving archiving,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
 {
 	VOUCH_OWNED_FD(log) =
 		vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config, error);
@@ -106,10 +100,10 @@ static enum vouch_error_code server_open(const struct vouch_config *config,
 }
 
 /* Whatever came of it, the next start is that of a standby (P6-A3). */
-static enum vouch_error_code server_close(const struct vouch_config *config,
-					  enum vouch_error_code code,
-					  struct vouch_clean_end *end,
-					  struct vouch_error *error)
+enum vouch_error_code
+vouch__pg_isolated_close(const struct vouch_config *config,
+			 enum vouch_error_code code,
+			 struct vouch_clean_end *end, struct vouch_error *error)
 {
 	struct vouch_error later = { 0 };
 	enum vouch_error_code closed = vouch__pg_stop(
@@ -133,14 +127,18 @@ enum vouch_error_code vouch__pg_isolated_run(
 	struct vouch_clean_end end;
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
-	VOUCH_TRY(vouch__pg_unlogged_put_back(config, error));
+	VOUCH_TRY(vouch__unprivileged_vacancy_check(config, error));
+	VOUCH_TRY(vouch__unprivileged_unlogged_put_back(config, error));
 	memcpy(isolated.socket_dir, config->state_dir,
 	       sizeof(isolated.socket_dir));
-	code = server_open(&isolated, settings, archiving, deadline, error);
+	/* The server terminates with the child that has started it. */
+	vouch__child_sessions_add(1);
+	code = vouch__unprivileged_isolated_open(&isolated, settings, archiving,
+						 deadline, error);
 	if (code == VOUCH_OK)
 		code = work(&isolated, data, error);
-	code = server_close(&isolated, code, &end, error);
+	code = vouch__unprivileged_isolated_close(&isolated, code, &end, error);
+	vouch__child_sessions_add(-1);
 	if (code == VOUCH_OK && end.clean != VOUCH_YES)
 		code = vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not shut down cleanly");
@@ -200,9 +198,10 @@ vouch__pg_backup_recover(const struct vouch_config *config,
 	/* The agent's file came with the backup, and would undo the target. */
 	code = vouch__pg_file_replace(config, "vouch.conf", "", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, as_configured, VOUCH_WAL_WAITS,
-				   deadline, error);
-	VOUCH_TRY(server_close(config, code, &end, error));
+		code = vouch__pg_isolated_open(config, as_configured,
+					       VOUCH_WAL_WAITS, deadline,
+					       error);
+	VOUCH_TRY(vouch__pg_isolated_close(config, code, &end, error));
 	return recovery_check(config, wanted, error);
 }
 
@@ -327,8 +326,8 @@ static enum vouch_error_code timeline_begin(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = vouch__pg_file_ensure(config, "recovery.signal", error);
 	if (code == VOUCH_OK)
-		code = server_open(config, settings, VOUCH_WAL_WAITS, deadline,
-				   error);
+		code = vouch__pg_isolated_open(
+			config, settings, VOUCH_WAL_WAITS, deadline, error);
 	free(end_command);
 	if (code == VOUCH_OK)
 		return code;
@@ -409,7 +408,7 @@ enum vouch_error_code vouch__pg_history_begin(const struct vouch_config *config,
 			directory.history[directory.history_count - 1].end_lsn;
 		code = row_write(config, epoch, deadline, error);
 	}
-	code = server_close(config, code, end, error);
+	code = vouch__pg_isolated_close(config, code, end, error);
 	if (code == VOUCH_OK && end->clean != VOUCH_YES)
 		code = vouch__error_set(error, VOUCH_E_ENGINE,
 					"PostgreSQL did not shut down cleanly");

@@ -275,10 +275,9 @@ enum vouch_error_code vouch__pg_findings_list(const struct vouch_config *config,
 	VOUCH_TRY(ask(config, connection, findings_question, deadline, &result,
 		      error));
 	for (int i = 0; i < PQntuples(result); i++)
-		if (!vouch__inventory_add(found, VOUCH_ITEM_SETTING,
-					  PQgetvalue(result, i, 1),
-					  PQgetvalue(result, i, 2),
-					  PQgetvalue(result, i, 0)))
+		if (!vouch__inventory_add(
+			    found, VOUCH_ITEM_SETTING, PQgetvalue(result, i, 1),
+			    PQgetvalue(result, i, 2), PQgetvalue(result, i, 0)))
 			return VOUCH_NO_MEMORY(error);
 	return VOUCH_OK;
 }

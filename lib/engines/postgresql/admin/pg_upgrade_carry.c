@@ -2,7 +2,7 @@
 /* This file does what pg_upgrade leaves to the administrator: it carries
  * over the state of logical replication, and checks the new cluster. */
 #include "engines/postgresql/admin/upgrade.h"
-#include "engines/postgresql/client/client.h"
+#include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/wal/wal.h"
 
 enum { ARCHIVE_MS = 40000, ARCHIVE_GAP = 4 };
@@ -112,7 +112,7 @@ static const char indexes[] =
 struct visit {
 	struct vouch_deadline deadline;
 	struct vouch_error *error;
-	struct vouch_pg_carry *carry;
+	struct vouch_inventory *carry;
 	const char *each, *last; /* the queries that fill `carry` */
 };
 
@@ -178,35 +178,32 @@ enum vouch_error_code vouch__pg_carry_check(const struct vouch_config *config,
 	return databases_visit(config, obstacles_find, NULL, &it);
 }
 
-static enum vouch_error_code part_add(PGconn *connection, const char *sql,
+static enum vouch_error_code rows_add(PGconn *connection, const char *sql,
 				      const struct visit *it)
 {
-	struct vouch_pg_carry *carry = it->carry;
-	PGresult **parts = reallocarray(carry->parts, carry->count + 1,
-					sizeof(PGresult *));
+	struct vouch_collection rows = { NULL, connection, it->deadline,
+					 it->carry, it->error };
 
-	if (!parts)
-		return VOUCH_NO_MEMORY(it->error);
-	carry->parts = parts;
-	parts[carry->count] = NULL;
-	return ask(connection, sql, it, &parts[carry->count++]);
+	VOUCH_TRY(vouch__list_rows(&rows, VOUCH_ITEM_SETTING, sql));
+	return it->carry->is_out_of_memory ? VOUCH_NO_MEMORY(it->error)
+					   : VOUCH_OK;
 }
 
 static enum vouch_error_code database_read(PGconn *connection,
 					   const struct visit *it)
 {
-	return part_add(connection, it->each, it);
+	return rows_add(connection, it->each, it);
 }
 
 static enum vouch_error_code cluster_read(PGconn *connection,
 					  const struct visit *it)
 {
-	return part_add(connection, it->last, it);
+	return rows_add(connection, it->last, it);
 }
 
 enum vouch_error_code vouch__pg_carry_read(const struct vouch_config *config,
 					   struct vouch_deadline deadline,
-					   struct vouch_pg_carry *carry,
+					   struct vouch_inventory *carry,
 					   struct vouch_error *error)
 {
 	return vouch__pg_carry_query(config, of_database, of_cluster, deadline,
@@ -216,7 +213,7 @@ enum vouch_error_code vouch__pg_carry_read(const struct vouch_config *config,
 enum vouch_error_code vouch__pg_carry_query(const struct vouch_config *config,
 					    const char *each, const char *last,
 					    struct vouch_deadline deadline,
-					    struct vouch_pg_carry *carry,
+					    struct vouch_inventory *carry,
 					    struct vouch_error *error)
 {
 	const struct visit it = { deadline, error, carry, each, last };
@@ -224,49 +221,29 @@ enum vouch_error_code vouch__pg_carry_query(const struct vouch_config *config,
 	return databases_visit(config, database_read, cluster_read, &it);
 }
 
-static enum vouch_error_code part_write(const struct vouch_config *config,
-					const PGresult *part,
-					const struct visit *it)
-{
-	VOUCH_PG_CONNECTION(connection);
-
-	for (int row = 0; row < PQntuples(part); row++) {
-		const char *database = PQgetvalue(part, row, 0);
-
-		if (!connection || strcmp(PQdb(connection), database) != 0) {
-			PQfinish(connection);
-			VOUCH_TRY(vouch__pg_connect_database(
-				config, database, it->deadline, &connection,
-				it->error));
-		}
-		VOUCH_TRY(vouch__pg_command(connection,
-					    PQgetvalue(part, row, 1),
-					    it->deadline, it->error));
-	}
-	return VOUCH_OK;
-}
-
 enum vouch_error_code vouch__pg_carry_write(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
-					    const struct vouch_pg_carry *carry,
+					    const struct vouch_inventory *carry,
 					    struct vouch_error *error)
 {
-	const struct visit it = { .deadline = deadline, .error = error };
+	VOUCH_PG_CONNECTION(connection);
+	enum vouch_error_code code = VOUCH_OK;
 
-	for (size_t i = 0; i < carry->count; i++)
-		if (part_write(config, carry->parts[i], &it) != VOUCH_OK)
+	VOUCH_EACH (item, carry->items, carry->count) {
+		if (!connection || strcmp(PQdb(connection), item->name) != 0) {
+			PQfinish(connection);
+			code = vouch__pg_connect_database(config, item->name,
+							  deadline, &connection,
+							  error);
+		}
+		if (code != VOUCH_OK ||
+		    vouch__pg_command(connection, item->value, deadline,
+				      error) != VOUCH_OK)
 			return vouch__error_prefix(
 				error, "could not restore subscriptions and "
 				       "replication slots in the new cluster");
+	}
 	return VOUCH_OK;
-}
-
-void vouch__pg_carry_free(struct vouch_pg_carry *carry)
-{
-	for (size_t i = 0; i < carry->count; i++)
-		PQclear(carry->parts[i]);
-	free(carry->parts);
-	memset(carry, 0, sizeof(*carry));
 }
 
 /* Closing the connection rolls the transaction back. */

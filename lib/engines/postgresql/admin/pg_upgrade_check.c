@@ -7,13 +7,9 @@
 
 #include "common/config.h"
 #include "common/file_system.h"
-#include "engines/postgresql/admin/setup.h"
-#include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/files/tree.h"
-#include "engines/postgresql/module/module.h"
-#include "engines/postgresql/server/server.h"
+#define VOUCH_KEEPS_NAMES
+#include "engines/postgresql/unprivileged.h"
 
 enum { ROOM = 2 * VOUCH_PATH_SIZE, SPARE_MB = 256 };
 
@@ -111,11 +107,12 @@ static enum vouch_error_code ask(const struct vouch_upgrade_job *job,
 	return vouch__pg_select(connection, sql, job->deadline, result, error);
 }
 
-static enum vouch_error_code extensions_add(struct vouch_upgrade_job *job,
+static enum vouch_error_code extensions_add(const struct vouch_upgrade_job *job,
+					    struct vouch_upgrade_needs *needs,
 					    const char *database,
 					    struct vouch_error *error)
 {
-	char *list = job->needs.extensions, word[VOUCH_NAME_SIZE + 2];
+	char *list = needs->extensions, word[VOUCH_NAME_SIZE + 2];
 	VOUCH_PG_RESULT(result);
 
 	VOUCH_TRY(ask(job, database,
@@ -139,7 +136,8 @@ static enum vouch_error_code extensions_add(struct vouch_upgrade_job *job,
 #define USERS_LIBRARIES                                                        \
 	VOUCH_PG_WITHOUT_MODULE("current_setting('shared_preload_libraries')")
 
-static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
+static enum vouch_error_code needs_ask(const struct vouch_upgrade_job *job,
+				       struct vouch_upgrade_needs *needs,
 				       struct vouch_error *error)
 {
 	static const char sql[] =
@@ -157,7 +155,6 @@ static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 		" (SELECT sum(pg_database_size(oid))::bigint / 1048576 FROM "
 		"pg_database)"
 		" FROM pg_database WHERE datname = 'template0'";
-	struct vouch_upgrade_needs *needs = &job->needs;
 	VOUCH_PG_RESULT(result);
 
 	VOUCH_TRY(ask(job, job->from.database, sql, &result, error));
@@ -181,12 +178,29 @@ static enum vouch_error_code needs_ask(struct vouch_upgrade_job *job,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code
+vouch__pg_upgrade_needs_ask(const struct vouch_upgrade_job *job,
+			    struct vouch_upgrade_needs *needs,
+			    struct vouch_error *error)
+{
+	VOUCH_PG_RESULT(names);
+
+	VOUCH_TRY(needs_ask(job, needs, error));
+	VOUCH_TRY(ask(job, job->from.database,
+		      "SELECT datname FROM pg_database WHERE datallowconn",
+		      &names, error));
+	for (int i = 0; i < PQntuples(names); i++)
+		VOUCH_TRY(extensions_add(job, needs, PQgetvalue(names, i, 0),
+					 error));
+	return VOUCH_OK;
+}
+
+/* Root writes the new paths into its files, so no child may choose them. */
 enum vouch_error_code vouch__pg_upgrade_plan(struct vouch_upgrade_job *job,
 					     struct vouch_error *error)
 {
 	const struct vouch_pg_major *major;
 	const uint32_t wanted = job->needs.to_major;
-	VOUCH_PG_RESULT(names);
 
 	VOUCH_TRY(vouch__pg_major_read(&job->from, &major, error));
 	job->needs.from_major = (uint32_t)major->number;
@@ -204,13 +218,7 @@ enum vouch_error_code vouch__pg_upgrade_plan(struct vouch_upgrade_job *job,
 			"supports this version",
 			wanted);
 	VOUCH_TRY(paths_make(job, error));
-	VOUCH_TRY(needs_ask(job, error));
-	VOUCH_TRY(ask(job, job->from.database,
-		      "SELECT datname FROM pg_database WHERE datallowconn",
-		      &names, error));
-	for (int i = 0; i < PQntuples(names); i++)
-		VOUCH_TRY(extensions_add(job, PQgetvalue(names, i, 0), error));
-	return VOUCH_OK;
+	return vouch__unprivileged_upgrade_needs_ask(job, &job->needs, error);
 }
 
 static enum vouch_error_code program_refuse(const struct vouch_upgrade_job *job,

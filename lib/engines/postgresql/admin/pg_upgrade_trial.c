@@ -10,7 +10,7 @@
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
 
-enum { SUBJECT, STATEMENT, ADVICE };
+/* Each row has the columns subject, statement and advice. */
 
 /* clang-format off */
 /* ALTER ROLE checks a value as the restore will: the objects that the value
@@ -78,33 +78,15 @@ static const char *const beside_old[] = {
 
 struct trial {
 	const struct vouch_upgrade_job *job;
-	struct vouch_pg_carry needs;
+	struct vouch_inventory needs;
 };
-
-static enum vouch_error_code rows_try(const struct vouch_upgrade_job *job,
-				      PGconn *connection, const PGresult *rows,
-				      struct vouch_error *error)
-{
-	struct vouch_error why;
-
-	for (int row = 0; row < PQntuples(rows); row++)
-		if (vouch__pg_command(connection,
-				      PQgetvalue(rows, row, STATEMENT),
-				      job->deadline, &why) != VOUCH_OK)
-			return vouch__error_set(
-				error, VOUCH_E_STATE,
-				"PostgreSQL %u rejects %.110s: %.160s. %s",
-				job->needs.to_major,
-				PQgetvalue(rows, row, SUBJECT), why.text,
-				PQgetvalue(rows, row, ADVICE));
-	return VOUCH_OK;
-}
 
 static enum vouch_error_code needs_try(const struct vouch_config *isolated,
 				       void *data, struct vouch_error *error)
 {
 	const struct trial *it = data;
 	const struct vouch_upgrade_job *job = it->job;
+	struct vouch_error why;
 	VOUCH_PG_CONNECTION(connection);
 
 	VOUCH_TRY(vouch__pg_connect_role(isolated, "template1",
@@ -119,8 +101,14 @@ static enum vouch_error_code needs_try(const struct vouch_config *isolated,
 			   "CREATE TEMPORARY TABLE vouch_trial (a int)",
 			   "CREATE ROLE vouch_trial"),
 		job->deadline, error));
-	for (size_t i = 0; i < it->needs.count; i++)
-		VOUCH_TRY(rows_try(job, connection, it->needs.parts[i], error));
+	VOUCH_EACH (need, it->needs.items, it->needs.count)
+		if (vouch__pg_command(connection, need->value, job->deadline,
+				      &why) != VOUCH_OK)
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"PostgreSQL %u rejects %.110s: %.160s. %s",
+				job->needs.to_major, need->name, why.text,
+				need->detail);
 	return VOUCH_OK;
 }
 
@@ -208,6 +196,6 @@ vouch__pg_upgrade_trial_run(const struct vouch_upgrade_job *job,
 					     &it.needs, error);
 	if (code == VOUCH_OK)
 		code = server_try(&it, apart, error);
-	vouch__pg_carry_free(&it.needs);
+	vouch__inventory_free(&it.needs);
 	return code;
 }

@@ -7,6 +7,7 @@
 #include "engines/engine.h"
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/handles.h"
+#include "engines/postgresql/inventory/inventory.h"
 
 /* In an upgrade, `from` and `to` differ in pgdata, bindir and config_file. */
 
@@ -44,6 +45,10 @@ struct vouch_upgrade_job {
  * `needs` and the paths of `to` are filled in. */
 enum vouch_error_code vouch__pg_upgrade_plan(struct vouch_upgrade_job *job,
 					     struct vouch_error *error);
+enum vouch_error_code
+vouch__pg_upgrade_needs_ask(const struct vouch_upgrade_job *job,
+			    struct vouch_upgrade_needs *needs,
+			    struct vouch_error *error);
 /* Has this node the programs, the extensions and the room? Changes
  * nothing. */
 enum vouch_error_code
@@ -159,6 +164,16 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_isolated_run(
 	const struct vouch_config *config, const char *const *settings,
 	enum vouch_pg_archiving archiving, struct vouch_deadline deadline,
 	vouch_pg_isolated_work *work, void *data, struct vouch_error *error);
+/* These are its first and its last part. The second returns `code` if that is
+ * an error. */
+enum vouch_error_code vouch__pg_isolated_open(const struct vouch_config *config,
+					      const char *const *settings,
+					      enum vouch_pg_archiving archiving,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error);
+enum vouch_error_code vouch__pg_isolated_close(
+	const struct vouch_config *config, enum vouch_error_code code,
+	struct vouch_clean_end *end, struct vouch_error *error);
 
 /*
  * What pg_upgrade leaves to the administrator: the state of logical
@@ -183,26 +198,20 @@ vouch__pg_carry_check(const struct vouch_config *config,
 	" AND slot_name <> 'pg_conflict_detection'"
 /* clang-format on */
 
-/* Statements that restore subscriptions, replication origins and slots. A
- * structure of zero bytes has none. */
-struct vouch_pg_carry {
-	PGresult **parts; /* each row has a database and a statement */
-	size_t count;
-};
-
+/* Lists the statements that restore subscriptions, replication origins and
+ * slots. An item's name is the database, and its value is the statement. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_carry_read(const struct vouch_config *config,
 		     struct vouch_deadline deadline,
-		     struct vouch_pg_carry *carry, struct vouch_error *error);
+		     struct vouch_inventory *carry, struct vouch_error *error);
 /* Adds the rows of one query in each database, and then those of another. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_carry_query(const struct vouch_config *config, const char *each,
 		      const char *last, struct vouch_deadline deadline,
-		      struct vouch_pg_carry *carry, struct vouch_error *error);
+		      struct vouch_inventory *carry, struct vouch_error *error);
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_carry_write(
 	const struct vouch_config *config, struct vouch_deadline deadline,
-	const struct vouch_pg_carry *carry, struct vouch_error *error);
-void vouch__pg_carry_free(struct vouch_pg_carry *carry);
+	const struct vouch_inventory *carry, struct vouch_error *error);
 
 /*
  * Succeeds if the consumer of a logical slot has confirmed every change of its

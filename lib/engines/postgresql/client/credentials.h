@@ -131,4 +131,9 @@ char *vouch__pg_passfile_password(const struct vouch_config *config,
 const char *vouch__pg_passfile_misread(const struct vouch_config *config,
 				       const struct vouch_member *member);
 
+/* Is vouch__libpq_await() for the child that serves this configuration. */
+enum vouch_error_code vouch__pg_library_await(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error);
+
 #endif

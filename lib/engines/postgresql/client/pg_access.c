@@ -4,6 +4,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "common/libraries/libraries.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/server/server.h"
 
@@ -293,4 +294,12 @@ void vouch__pg_refusal_explain(const struct vouch_config *config,
 					      sizeof(text));
 	if (text[0] != '\0')
 		add(error, "%s", text);
+}
+
+enum vouch_error_code vouch__pg_library_await(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	(void)config;
+	return vouch__libpq_await(deadline, error);
 }

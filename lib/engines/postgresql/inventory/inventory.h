@@ -142,11 +142,11 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__inventory_take(
 	struct vouch_inventory *inventory, struct vouch_error *error);
 
 /* Adds an item for each row of a query with up to four columns: name, value,
- * detail and bytes. A database other than vouch's may refuse the connection,
- * and then adds nothing. */
+ * detail and bytes. Without a member, the local server is queried. There, a
+ * database other than vouch's may refuse the connection, and adds nothing. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__inventory_query(
-	const struct vouch_config *config, const char *database,
-	enum vouch_item_kind kind, const char *query,
+	const struct vouch_config *config, const struct vouch_member *member,
+	const char *database, enum vouch_item_kind kind, const char *query,
 	struct vouch_deadline deadline, struct vouch_inventory *inventory,
 	struct vouch_error *error);
 

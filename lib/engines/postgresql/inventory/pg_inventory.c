@@ -372,8 +372,8 @@ void vouch__inventory_free(struct vouch_inventory *inventory)
 }
 
 enum vouch_error_code vouch__inventory_query(
-	const struct vouch_config *config, const char *database,
-	enum vouch_item_kind kind, const char *query,
+	const struct vouch_config *config, const struct vouch_member *member,
+	const char *database, enum vouch_item_kind kind, const char *query,
 	struct vouch_deadline deadline, struct vouch_inventory *inventory,
 	struct vouch_error *error)
 {
@@ -382,8 +382,8 @@ enum vouch_error_code vouch__inventory_query(
 	VOUCH_PG_CONNECTION(connection);
 
 	if (strcmp(database, config->database) == 0)
-		VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection,
-						  NULL, error));
+		VOUCH_TRY(vouch__pg_ask_member(config, member, deadline,
+					       &connection, error));
 	else if (vouch__pg_connect_database(config, database, deadline,
 					    &connection, error) != VOUCH_OK)
 		return VOUCH_OK;

@@ -355,8 +355,9 @@ enum vouch_error_code vouch__pg_branch_keep(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_vacancy_check(config, error));
 	/* The child that has read the WAL has exited, as this one will. */
 	if (branch->log->wal.segment_size == 0)
-		VOUCH_TRY(branch_read(config, branch->timeline, branch->fork_lsn,
-				      branch->log_end, branch, error));
+		VOUCH_TRY(branch_read(config, branch->timeline,
+				      branch->fork_lsn, branch->log_end, branch,
+				      error));
 	log = branch->log;
 	size = log->wal.segment_size;
 	VOUCH_TRY(folder_check(config, folder, error));

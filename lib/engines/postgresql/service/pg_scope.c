@@ -204,7 +204,9 @@ static void priorities_take(sd_bus_message *properties, pid_t server)
 	if (property_read(properties, "OOMScoreAdjust", "i", &value))
 		setting_check(oom_score_set(server, value), "OOMScoreAdjust");
 	if (property_read(properties, "Nice", "i", &value))
-		setting_check(setpriority(PRIO_PROCESS, (id_t)server, value) == 0, "Nice");
+		setting_check(setpriority(PRIO_PROCESS, (id_t)server, value) ==
+				      0,
+			      "Nice");
 	if (property_read(properties, "IOSchedulingClass", "i", &class) &&
 	    class != 0 &&
 	    property_read(properties, "IOSchedulingPriority", "i", &value))
@@ -395,10 +397,11 @@ static enum vouch_error_code service_take(void *data, struct vouch_error *error)
 		is_done = scope_enter(it);
 	if (it->properties && it->server != 0) {
 		priorities_take(it->properties, it->server);
-		setting_check(vouch__program_check(limits_take, it,
-						   vouch__deadline_in(SYSTEMD_MS),
-						   NULL) == VOUCH_YES,
-			      "Limit*");
+		setting_check(
+			vouch__program_check(limits_take, it,
+					     vouch__deadline_in(SYSTEMD_MS),
+					     NULL) == VOUCH_YES,
+			"Limit*");
 	}
 	if (it->properties)
 		(void)BUS(message_unref)(it->properties);

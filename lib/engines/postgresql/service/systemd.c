@@ -177,7 +177,8 @@ static void command_run(struct command command)
 void vouch__systemd_failure_reset(const char *unit)
 {
 	if (!vouch__parent_request(VOUCH_CHILD_UNIT_RESET, 0, unit, NULL))
-		command_run((struct command){ "ResetFailedUnit", unit, CONNECT_MS });
+		command_run((struct command){ "ResetFailedUnit", unit,
+					      CONNECT_MS });
 }
 
 void vouch__systemd_reload(int timeout_ms)

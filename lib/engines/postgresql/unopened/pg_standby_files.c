@@ -206,7 +206,7 @@ static int observe(const struct vouch_config *config,
 {
 	return vouch__pg_is_starting(config) &&
 	       vouch__pg_unopened_observe(config, deadline, it,
-						    VOUCH_IGNORED) == VOUCH_OK;
+					  VOUCH_IGNORED) == VOUCH_OK;
 }
 
 int vouch__pg_is_unopened(const struct vouch_config *config,
@@ -309,9 +309,9 @@ int vouch__pg_replay_advances(const struct vouch_config *config,
 	if (!vouch__pg_is_starting(config) ||
 	    vouch__pg_recovery_find(config, &recovery, why) != VOUCH_OK) {
 		cause = "the server is starting or shutting down";
-	} else if (vouch__pg_unopened_observe(
-			   config, vouch__deadline_in(STALLED_MS), it, why) !=
-		   VOUCH_OK) {
+	} else if (vouch__pg_unopened_observe(config,
+					      vouch__deadline_in(STALLED_MS),
+					      it, why) != VOUCH_OK) {
 		for (int i = 0; i < 2 && activity == VOUCH_PG_ACTIVE; i++)
 			activity = vouch__pg_activity_measure(recovery.startup,
 							      STALLED_MS);

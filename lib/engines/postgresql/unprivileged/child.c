@@ -51,8 +51,8 @@ static int arguments_transfer(const struct vouch_child_call *call, int link,
 static int transfer(int link, short direction, void *bytes, size_t size,
 		    struct vouch_deadline deadline)
 {
-	return vouch__link_transfer(link, direction,
-				    &(struct iovec){ bytes, size }, 1, deadline);
+	return vouch__link_transfer(
+		link, direction, &(struct iovec){ bytes, size }, 1, deadline);
 }
 
 static int call_run(const struct vouch_child_call *call, FILE *stream)
@@ -143,6 +143,7 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 	int high[VOUCH_COUNT(kept)];
 
 	parent = caller;
+	holder = NULL;
 	vouch__signals_reset();
 	for (size_t i = 0; i < VOUCH_COUNT(kept); i++)
 		high[i] = fcntl(kept[i], F_DUPFD, LINK + 2);
@@ -268,8 +269,8 @@ static int call_fail(struct vouch_child *child, struct vouch_child_call *call)
 }
 
 /* Any child can serve any server. Its own is only quicker. */
-static _Atomic(struct vouch_child *) *place_of(const struct vouch_config *config,
-					       const struct vouch_member *member)
+static _Atomic(struct vouch_child *) *
+place_of(const struct vouch_config *config, const struct vouch_member *member)
 {
 	member = member ? vouch__config_member(config, member->name) : NULL;
 	return vouch__pool_child(member ? (size_t)(member - config->members) + 1
@@ -287,13 +288,14 @@ int vouch__child_run(struct vouch_child_call *call)
 	const struct vouch_config *config =
 		call->arguments[VOUCH_CALL_CONFIG].pointer;
 	const struct vouch_member *member =
-		call->arguments[VOUCH_CALL_MEMBER].pointer;
+		call->is_local ? NULL
+			       : call->arguments[VOUCH_CALL_MEMBER].pointer;
 	const int needs_fork = call->needs_fork || call->has_stream;
 	_Atomic(struct vouch_child *) *place;
 	struct vouch_child *child;
 	int is_done;
 
-	if (holder && (call->has_session || (!member && !needs_fork)) &&
+	if (holder && !needs_fork && (call->has_session || !member) &&
 	    call_send(holder, call))
 		return call_await(holder, call) || call_fail(holder, call);
 	/* No new child may continue a session that was lost (P6-A1). */

@@ -23,6 +23,7 @@ struct vouch_child_call {
 		int is_output;
 	} arguments[VOUCH_CALL_ARGUMENTS];
 	struct vouch_deadline deadline;
+	int is_local; /* the member is reached through the local socket */
 	/* An argument has pointers, which only a fork can pass on. */
 	int needs_fork;
 	/* The child writes an output with allocated memory to a stream. The

@@ -15,7 +15,8 @@ static int is_of_user(const struct vouch_config *config, pid_t process)
 {
 	char status[4096], line[64];
 
-	(void)vouch__short_of_process(process, "status", status, sizeof(status));
+	(void)vouch__short_of_process(process, "status", status,
+				      sizeof(status));
 	VOUCH_PRINT(line, "\nUid:\t%u\t%u\t%u\t", config->uid, config->uid,
 		    config->uid);
 	return process > 0 && strstr(status, line) != NULL;

@@ -63,9 +63,9 @@ static int start_by_other_read(struct vouch_start_by_other *it, FILE *stream)
 /* The object's values are texts. */
 static void json_object_write(struct json_object *it, FILE *stream)
 {
-	json_object_object_foreach(it, key, value)
-		(void)fprintf(stream, "%s%c%s%c", key, '\0',
-			      json_object_get_string(value), '\0');
+	json_object_object_foreach(it, key, value)(void)
+		fprintf(stream, "%s%c%s%c", key, '\0',
+			json_object_get_string(value), '\0');
 }
 
 static int json_object_read(struct json_object *it, FILE *stream)
@@ -143,7 +143,8 @@ static int item_read(struct vouch_inventory *it, FILE *stream)
 	if (READ(&sent, 1) && (unsigned int)sent.kind < VOUCH_ITEM_KIND_COUNT &&
 	    text_read(&name, stream) && text_read(&value, stream) &&
 	    text_read(&detail, stream))
-		added = vouch__inventory_add(it, sent.kind, name, value, detail);
+		added = vouch__inventory_add(it, sent.kind, name, value,
+					     detail);
 	if (added)
 		added->bytes = sent.bytes;
 	return added != NULL;
