@@ -29,6 +29,10 @@ struct vouch_engine {
 	 * may be NULL. */
 	void (*questions_begin)(void);
 	void (*questions_end)(void);
+	/* Comes before threads that query this member are started, because a
+	 * fork beside a running thread may inherit a lock. It may be NULL. */
+	void (*questions_prepare)(const struct vouch_config *,
+				  const struct vouch_member *);
 
 	/* --- queries ------------------------------------------------------ */
 

@@ -381,6 +381,10 @@ void vouch__probing_start(struct vouch_probing *probing,
 	       config->member_count * sizeof(probing->probes[0]));
 	probing->context = context;
 	vouch__questions_begin(context->engine);
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (wanted[i] && context->engine->questions_prepare)
+			context->engine->questions_prepare(config,
+							   &config->members[i]);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		struct vouch_prober *prober = &probing->probers[i];
 

@@ -123,11 +123,12 @@ def record_forge(it: Lab, node: str) -> int:
 def start_check(report: Report, it: Lab, node: str) -> None:
     """A start follows the record of an upgrade only if the CIB has a new history."""
     def restart() -> None:
+        it.on(node, "rm", "-f", STATE + "/anew-joined")
         for action in ("stop", "start"):
             it.on(node, "crm_resource", "--resource", "pgsql", "--force", "--force-" + action, check=False, timeout=120)
 
     history = {"epoch": 1, "holder": "n1", "system_id": record_forge(it, node), "timeline": 1, "from_timeline": 1, "from_lsn": 0,
-               "discards": False, "copiers": []}
+               "discards": 0, "copiers": []}
     it.on(node, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
     it.on(node, "crm_attribute", "--type", "crm_config", "--set-name", "vouch-pgsql-anew", "--id", "vouch-pgsql-anew-record",
           "--name", "vouch-pgsql-anew", "--update", json.dumps(history))

@@ -29,7 +29,7 @@
 	type __wrap_##name
 #define SEGMENT "000000010000000000000001"
 
-enum { FACT_SIZE = NAME_MAX + 64, SEGMENT_SIZE = 1 << 24 };
+enum { FACT_SIZE = NAME_MAX + 64, SEGMENT_SIZE = 1 << 24, DURABLE_SIZE = 1 << 16 };
 
 static char top[] = "/tmp/vouch-durable-XXXXXX";
 static struct vouch_config config;
@@ -37,7 +37,8 @@ static struct vouch_error error;
 
 /* --- what a power failure would leave ------------------------------------- */
 
-static char durable[1 << 16]; /* one fact on each line */
+/* It has one fact on each line, and is shared with the engine's children. */
+static char *durable;
 
 static struct stat status_of(const char *path)
 {
@@ -75,13 +76,13 @@ static int path_sync(const char *path, const struct stat *status, int type,
 
 	(void)type;
 	(void)place;
-	vouch__append(durable, sizeof(durable), "\n", "%s",
+	vouch__append(durable, DURABLE_SIZE, "\n", "%s",
 		      contents_fact(path, fact));
 	if (!S_ISDIR(status->st_mode))
 		return 0;
 	VOUCH_EACH_ENTRY (entry, path) {
 		VOUCH_PRINT(entry_path, "%s/%s", path, entry->d_name);
-		vouch__append(durable, sizeof(durable), "\n", "%s",
+		vouch__append(durable, DURABLE_SIZE, "\n", "%s",
 			      name_fact(entry_path, fact));
 	}
 	return 0;
@@ -305,7 +306,8 @@ static int directories_remove(void **state)
 static int syncs_forget(void **state)
 {
 	(void)state;
-	durable[0] = '\0';
+	durable = mmap(NULL, DURABLE_SIZE, PROT_READ | PROT_WRITE,
+		       MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	return 0;
 }
 

@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -15,6 +16,56 @@
 #include "vouch.h"
 
 enum { ROUNDS = 8, GROUPS_MAX = 64 };
+
+#ifdef __SANITIZE_THREAD__
+/* Unlike the C library, ThreadSanitizer does not lock its allocator for a fork,
+ * so a child could inherit a held lock. This lock is hidden from it, and so
+ * orders none of the accesses that it checks. */
+#define HIDDEN __attribute__((no_sanitize_thread))
+static int is_allocating;
+static _Thread_local int depth;
+
+HIDDEN static void allocator_lock(void)
+{
+	if (depth++ == 0)
+		while (__sync_lock_test_and_set(&is_allocating, 1))
+			(void)sched_yield();
+}
+
+HIDDEN static void allocator_unlock(void)
+{
+	if (--depth == 0)
+		__sync_lock_release(&is_allocating);
+}
+
+#define ALLOCATOR(name, parameters, ...)                                       \
+	void *__interceptor_##name parameters;                                 \
+	HIDDEN void *name parameters                                           \
+	{                                                                      \
+		void *memory;                                                  \
+		allocator_lock();                                              \
+		memory = __interceptor_##name(__VA_ARGS__);                    \
+		allocator_unlock();                                            \
+		return memory;                                                 \
+	}
+ALLOCATOR(malloc, (size_t size), size)
+ALLOCATOR(calloc, (size_t count, size_t size), count, size)
+ALLOCATOR(realloc, (void *old, size_t size), old, size)
+
+void __interceptor_free(void *memory);
+HIDDEN void free(void *memory)
+{
+	allocator_lock();
+	__interceptor_free(memory);
+	allocator_unlock();
+}
+
+__attribute__((constructor)) static void forks_guard(void)
+{
+	(void)pthread_atfork(allocator_lock, allocator_unlock,
+			     allocator_unlock);
+}
+#endif
 
 struct identity {
 	uid_t uid;

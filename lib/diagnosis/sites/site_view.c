@@ -65,6 +65,7 @@ struct asker {
 	struct vouch_deadline deadline;
 	struct vouch_pg_site_answer response;
 	pthread_t thread;
+	struct vouch_pool *pool;
 	int is_started;
 };
 
@@ -73,6 +74,7 @@ static void *ask(void *data)
 	struct asker *it = data;
 	struct vouch_site_answer *answer = &it->view->answers[it->node];
 
+	vouch__questions_join(it->pool);
 	answer->answers = vouch__pg_site_ask(&it->view->both,
 					     &it->view->both.members[it->node],
 					     it->deadline, &it->response,
@@ -146,9 +148,14 @@ void site_view_ask(struct site_view *view, uint32_t first, uint32_t end,
 		   struct vouch_deadline deadline)
 {
 	VOUCH_LOCAL_ARRAY(struct asker, askers, VOUCH_NODES_MAX);
+	const struct vouch_engine *engine = vouch__engine_of(&view->both);
 
+	vouch__questions_begin(engine);
+	for (uint32_t i = first; i < end && engine->questions_prepare; i++)
+		engine->questions_prepare(&view->both, &view->both.members[i]);
 	for (uint32_t i = first; i < end; i++) {
 		memset(&view->answers[i], 0, sizeof(view->answers[i]));
+		askers[i].pool = vouch__questions_pool();
 		askers[i].view = view;
 		askers[i].node = i;
 		askers[i].deadline = vouch__deadline_within(
@@ -164,6 +171,7 @@ void site_view_ask(struct site_view *view, uint32_t first, uint32_t end,
 		if (view->answers[i].answers)
 			answer_take(&askers[i], &view->answers[i]);
 	}
+	vouch__questions_end(engine);
 }
 
 /* Of the CIB that the standing was read from. */

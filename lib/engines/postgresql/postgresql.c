@@ -3,6 +3,7 @@
 #include "engines/engine_admin.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/unprivileged.h"
+#include "engines/postgresql/unprivileged/child.h"
 
 static const struct vouch_engine postgresql = {
 	.name = "postgresql",
@@ -10,6 +11,7 @@ static const struct vouch_engine postgresql = {
 	.admin = &vouch__pg_admin,
 	.questions_begin = vouch__pg_questions_begin,
 	.questions_end = vouch__pg_questions_end,
+	.questions_prepare = vouch__child_prepare,
 	.runs = vouch__pg_runs,
 	.timelines_read = vouch__pg_timelines_read,
 	.sealed = vouch__pg_sealed,

@@ -15,6 +15,7 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
+#include "common/libraries/libraries.h"
 #include "common/privilege.h"
 #include "common/program.h"
 #include "engines/engine.h"
@@ -318,4 +319,24 @@ int vouch__child_run(struct vouch_child_call *call)
 	else
 		vouch__child_end(place ? atomic_exchange(place, child) : child);
 	return is_done;
+}
+
+static void nothing_run(void *const *arguments, FILE *stream)
+{
+	(void)arguments, (void)stream;
+}
+
+void vouch__child_prepare(const struct vouch_config *config,
+			  const struct vouch_member *member)
+{
+	struct vouch_child_call call = { .run = nothing_run };
+	_Atomic(struct vouch_child *) *place = place_of(config, member);
+
+	if (!place || *place)
+		return;
+	/* All children then have libpq. A query reports a failure. */
+	(void)vouch__library_function(VOUCH_LIBPQ, "PQfinish", NULL);
+	call.arguments[VOUCH_CALL_CONFIG].pointer = (void *)(uintptr_t)config;
+	call.arguments[VOUCH_CALL_MEMBER].pointer = (void *)(uintptr_t)member;
+	(void)vouch__child_run(&call);
 }

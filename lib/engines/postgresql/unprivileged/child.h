@@ -37,6 +37,9 @@ struct vouch_child_call {
 /* Runs the call in a child if this process can regain root. Returns false, and
  * outputs of zeros, if the child did not start or was terminated. */
 int vouch__child_run(struct vouch_child_call *call);
+/* Is the engine's questions_prepare. */
+void vouch__child_prepare(const struct vouch_config *config,
+			  const struct vouch_member *member);
 /* Counts the sessions that this thread has opened, or closed. */
 void vouch__child_sessions_add(int count);
 
