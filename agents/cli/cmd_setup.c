@@ -26,8 +26,7 @@ enum vouch_error_code secret_read(const char *path, const char *prompt,
 	if (!in)
 		return vouch__error_set(
 			error, VOUCH_E_ARGUMENT,
-			"could not read the token or password file: %s",
-			strerror(errno));
+			"could not read the token or password file: %m");
 	if (isatty(fileno(in))) {
 		const char *typed = getpass(prompt);
 

@@ -59,8 +59,7 @@ void vouch__attempt_steps_add(const struct vouch_call *call,
 			error.text);
 	for (size_t i = json_object_array_length(found); i > 0; i--)
 		(void)json_object_array_add(
-			records, json_object_get(json_object_array_get_idx(
-					 found, i - 1)));
+			records, json_object_get(vouch__json_at(found, i - 1)));
 	vouch__story_attempt_read(story, records);
 }
 

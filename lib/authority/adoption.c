@@ -115,8 +115,8 @@ enum vouch_error_code vouch__adoption_check(struct vouch_context *context,
 /* Returns an interrupted adoption's grant, preferably the CIB's, or NULL. */
 static const struct vouch_cluster_grant *interrupted(const struct adoption *it)
 {
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		it->granted.grants, it->granted.count, VOUCH_GRANTED_AT_ALL);
+	const struct vouch_cluster_grant *last =
+		VOUCH_LAST_GRANT(&it->granted, AT_ALL);
 
 	if (it->granted.from_cluster > 0)
 		return &it->granted.grants[0];
@@ -207,9 +207,8 @@ static enum vouch_error_code claim(struct adoption *it,
 	it->grant.outcome = VOUCH_GRANT_DONE;
 	if (!context->cluster)
 		return VOUCH_OK;
-	return context->cluster_ops->grant_close(
-		context->cluster, it->deadline, it->grant.epoch,
-		VOUCH_GRANT_DONE, 0, it->error);
+	return VOUCH_MANAGER(context, grant_close, it->deadline,
+			     it->grant.epoch, VOUCH_GRANT_DONE, 0, it->error);
 }
 
 static enum vouch_error_code row_write(struct adoption *it)

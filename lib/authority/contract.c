@@ -9,6 +9,7 @@
 #include "kernel/proof/proof_amendment.h"
 #include "records/authority/amendment.h"
 #include "records/authority/cluster_records.h"
+#include "storage/state_file.h"
 
 enum { APPLY_PAUSE_MS = 5 };
 
@@ -95,7 +96,7 @@ change_find(const struct vouch_config *config,
 	    const struct vouch_cluster_grant *newest, uint64_t standing,
 	    struct vouch_contract_change *change)
 {
-	VOUCH_TRY(vouch__contract_change_read(config, change, VOUCH_IGNORED));
+	VOUCH_TRY(vouch__contract_change_read(config, change));
 	return change_is_due(config, change, newest, standing)
 		       ? VOUCH_OK
 		       : VOUCH_E_CONFLICT;
@@ -121,7 +122,8 @@ static void terms_choose(const struct vouch_config *config,
 	/* A change that is no longer due must not come back later. */
 	if (code != VOUCH_E_NOT_FOUND) {
 		/* If the file stays, the next start judges it again. */
-		(void)!vouch__contract_change_remove(config, VOUCH_IGNORED);
+		(void)!vouch__state_remove(config, VOUCH_FILE_CONTRACT_CHANGE,
+					   VOUCH_IGNORED);
 	}
 	if (newest) {
 		contract_of_grant(config, newest, terms);
@@ -147,14 +149,10 @@ enum vouch_error_code vouch__contract_settle(struct vouch_context *context,
 	VOUCH_TRY(vouch__granted_read(context, deadline, granted, error));
 	/* A grant that cannot be read from the CIB reaches the journal later.
 	 */
-	if (context->cluster && granted->cluster != VOUCH_OK &&
-	    context->progress)
-		context->progress(error->text);
-	newest = vouch__granted_last(granted->grants, granted->count,
-				     VOUCH_GRANTED_HAPPENED);
-	terms_choose(config, newest,
-		     vouch__granted_epoch(granted->grants, granted->count,
-					  VOUCH_GRANTED_STANDING),
+	if (context->cluster && granted->cluster != VOUCH_OK)
+		vouch__standby_report(context, error->text);
+	newest = VOUCH_LAST_GRANT(granted, HAPPENED);
+	terms_choose(config, newest, VOUCH_LAST_EPOCH(granted, STANDING),
 		     &terms, why);
 	code = vouch__terms_check(config, &terms, error);
 	if (code != VOUCH_OK && newest)
@@ -176,11 +174,9 @@ enum vouch_error_code vouch__contract_select(struct vouch_context *context,
 
 	VOUCH_TRY(vouch__granted_read(context, deadline, granted, error));
 	VOUCH_TRY(granted->cluster);
-	newest = vouch__granted_last(granted->grants, granted->count,
-				     VOUCH_GRANTED_HAPPENED);
+	newest = VOUCH_LAST_GRANT(granted, HAPPENED);
 	if (change_find(context->config, newest,
-			vouch__granted_epoch(granted->grants, granted->count,
-					     VOUCH_GRANTED_STANDING),
+			VOUCH_LAST_EPOCH(granted, STANDING),
 			&change) == VOUCH_OK)
 		*terms = change.terms;
 	else if (newest)
@@ -230,8 +226,7 @@ int vouch__contract_is_weaker(struct vouch_context *context,
 	if (vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) !=
 	    VOUCH_OK)
 		return 0;
-	newest = vouch__granted_last(granted->grants, granted->count,
-				     VOUCH_GRANTED_HAPPENED);
+	newest = VOUCH_LAST_GRANT(granted, HAPPENED);
 	return newest &&
 	       (context->config->k < newest->k ||
 		context->config->k < newest->amendment.next_k) &&

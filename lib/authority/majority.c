@@ -236,9 +236,9 @@ static void reports_read(struct waiting *it, struct vouch_deadline patience)
 	VOUCH_LOCAL(struct vouch_grant_ids, report);
 	struct vouch_context *context = it->context;
 
-	if (context->cluster_ops->reports_observe(
-		    context->cluster, patience, VOUCH_JOURNAL_REPORT,
-		    &it->attributes, &it->unread) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, reports_observe, patience,
+			  VOUCH_JOURNAL_REPORT, &it->attributes,
+			  &it->unread) != VOUCH_OK)
 		return;
 	it->has_read = 1;
 	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
@@ -288,9 +288,8 @@ static enum vouch_error_code members_read(struct waiting *it)
 		context, before, it->deadline, &it->nodes.facts, it->error));
 	it->attributes.count = 0;
 	if (context->cluster_ops->notes_observe)
-		VOUCH_TRY(context->cluster_ops->notes_observe(
-			context->cluster, it->deadline, &it->attributes,
-			it->error));
+		VOUCH_TRY(VOUCH_MANAGER(context, notes_observe, it->deadline,
+					&it->attributes, it->error));
 	silent = vouch__silent_members(context, &it->attributes, it->deadline);
 	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
 		VOUCH_LOCAL(struct vouch_testimony, testimony);
@@ -345,9 +344,9 @@ static void probes_request(struct waiting *it)
 			    VOUCH_JOURNAL_CONFIRMS &&
 		    it->nodes.facts.nodes[i].runs_pacemaker == VOUCH_YES)
 			/* After an error, the next attempt requests it. */
-			(void)!context->cluster_ops->probe_request(
-				context->cluster, it->deadline, name_of(it, i),
-				VOUCH_IGNORED);
+			(void)!VOUCH_MANAGER(context, probe_request,
+					     it->deadline, name_of(it, i),
+					     VOUCH_IGNORED);
 }
 
 static enum vouch_error_code failure_report(const struct waiting *it)

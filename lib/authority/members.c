@@ -141,7 +141,7 @@ static void hold_read(const struct vouch_config *config, struct hold *hold)
 	if (!vouch__contract_file_names(config, &hold->terms))
 		memset(&hold->terms, 0, sizeof(hold->terms));
 	hold->is_changing =
-		vouch__contract_change_read(config, &change, VOUCH_IGNORED) !=
+		vouch__contract_change_read(config, &change) !=
 			VOUCH_E_NOT_FOUND ||
 		(vouch__live_contract_read(config, &live, VOUCH_IGNORED) ==
 			 VOUCH_OK &&
@@ -197,7 +197,7 @@ static void kept_add_from(struct vouch_config *config,
 
 void vouch__members_take(struct vouch_config *config)
 {
-	struct vouch_config *given = malloc(sizeof(*given));
+	VOUCH_OWNED(struct vouch_config, given) = malloc(sizeof(*given));
 	char present[LIST_SIZE];
 	struct noted noted;
 
@@ -213,7 +213,6 @@ void vouch__members_take(struct vouch_config *config)
 			*config = *given;
 		kept_add_from(config, &noted);
 	}
-	free(given);
 	vouch__members_locate(config);
 }
 

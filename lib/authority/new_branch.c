@@ -447,9 +447,8 @@ static enum vouch_error_code grant_close(struct vouch_branching *it,
 	enum vouch_error_code code;
 
 	grant_fill(it, outcome, &grant);
-	code = context->cluster_ops->grant_close(
-		context->cluster, vouch__branch_soon(), grant.epoch, outcome, 0,
-		it->error);
+	code = VOUCH_MANAGER(context, grant_close, vouch__branch_soon(),
+			     grant.epoch, outcome, 0, it->error);
 	/* If the CIB has lost the grant, the journal is its only record. */
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;

@@ -128,11 +128,9 @@ static enum vouch_error_code cluster_disown(struct vouch_context *context,
 	if (!context->cluster_ops)
 		return VOUCH_OK;
 	if (!context->cluster)
-		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"there is no connection to Pacemaker");
-	return context->cluster_ops->grant_close(context->cluster, deadline,
-						 epoch, VOUCH_GRANT_DISOWNED, 0,
-						 error);
+		return VOUCH_NO_CLUSTER(error);
+	return VOUCH_MANAGER(context, grant_close, deadline, epoch,
+			     VOUCH_GRANT_DISOWNED, 0, error);
 }
 
 /* The CIB comes first, because the other nodes read it. It is written even if
@@ -144,9 +142,8 @@ enum vouch_error_code vouch__epoch_disown(struct vouch_context *context,
 {
 	enum vouch_error_code code =
 		cluster_disown(context, epoch, deadline, error);
-	struct vouch_error own = { 0 };
-	enum vouch_error_code journalled =
-		journal_disown(context, epoch, code == VOUCH_OK ? error : &own);
+	enum vouch_error_code journalled = journal_disown(
+		context, epoch, code == VOUCH_OK ? error : VOUCH_IGNORED);
 
 	return code != VOUCH_OK ? code : journalled;
 }
@@ -160,8 +157,8 @@ enum vouch_error_code vouch__epoch_leave(struct vouch_context *context,
 
 	/* A seal outranks a disowned epoch. */
 	if (context->cluster)
-		VOUCH_TRY(context->cluster_ops->named_set(
-			context->cluster, deadline, "seal", NULL, error));
+		VOUCH_TRY(VOUCH_MANAGER(context, named_set, deadline, "seal",
+					NULL, error));
 	code = cluster_disown(context, epoch, deadline, error);
 	return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
 }

@@ -23,14 +23,10 @@ enum { TICK_MS = 100, CHECK_MS = 500, PAUSE_MS = 100 };
 /* Of the primary that is lost, or 0. */
 static uint64_t epoch_find(struct vouch_context *context)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	uint32_t count = VOUCH_GRANTS_MAX;
+	struct vouch_cluster_grant last;
 
-	return vouch__records_grants(context->journal, grants, &count,
-				     VOUCH_IGNORED) == VOUCH_OK
-		       ? vouch__granted_epoch(grants, count,
-					      VOUCH_GRANTED_STANDING)
-		       : 0;
+	(void)vouch__records_standing(context->journal, &last, VOUCH_IGNORED);
+	return last.epoch;
 }
 
 int64_t vouch__pause_noticed_ms(const struct vouch_config *config,
@@ -55,9 +51,8 @@ void vouch__pause_notice(struct vouch_context *context)
 	    vouch__pause_noticed_ms(context->config, notice.epoch) != 0)
 		return;
 	if (vouch__state_store(context->config, VOUCH_FILE_LOST, &shape,
-			       &notice, &error) != VOUCH_OK &&
-	    context->progress)
-		context->progress(error.text);
+			       &notice, &error) != VOUCH_OK)
+		vouch__standby_report(context, error.text);
 }
 
 void vouch__pause_observe(struct vouch_context *context, uint64_t epoch,
@@ -166,8 +161,7 @@ void vouch__pause_finish(struct vouch_context *context,
 	struct vouch_error error = { 0 };
 
 	if (vouch__journal_find_standing(context->journal, VOUCH_RECORD_OUTCOME,
-					 NULL, NULL, &record,
-					 &error) == VOUCH_OK)
+					 &record, &error) == VOUCH_OK)
 		attempt = vouch__attempt_record_read(record);
 	if (attempt.took_writes_ms != 0 && context->config->k > 0 &&
 	    vouch__happening_read(record, context->config->node, &own) &&
@@ -185,8 +179,7 @@ void vouch__pause_finish(struct vouch_context *context,
 					   vouch__clock_ms());
 		if (own.pause_ms >= 0 &&
 		    vouch__shared_history_add(context->config, &own, &error) !=
-			    VOUCH_OK &&
-		    context->progress)
-			context->progress(error.text);
+			    VOUCH_OK)
+			vouch__standby_report(context, error.text);
 	}
 }

@@ -96,23 +96,17 @@ static int grant_full_k(const struct vouch_cluster_grant *grant, int is_changed)
 char *vouch__policy_prefix(struct vouch_context *context,
 			   char id[VOUCH_NAME_SIZE])
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
 	const struct vouch_config *config = context->config;
-	const struct vouch_cluster_grant *last = NULL;
+	struct vouch_cluster_grant last;
 	struct vouch_contract_change change;
-	uint32_t count = VOUCH_GRANTS_MAX;
 	int is_changed, full;
 
-	if (vouch__records_grants(context->journal, grants, &count,
-				  VOUCH_IGNORED) == VOUCH_OK)
-		last = vouch__granted_last(grants, count,
-					   VOUCH_GRANTED_STANDING);
-	if (!last)
+	(void)vouch__records_standing(context->journal, &last, VOUCH_IGNORED);
+	if (last.epoch == 0)
 		return id;
-	is_changed = vouch__contract_change_read(config, &change,
-						 VOUCH_IGNORED) == VOUCH_OK &&
-		     change.epoch == last->epoch && change.terms.k == config->k;
-	full = grant_full_k(last, is_changed);
+	is_changed = vouch__contract_change_read(config, &change) == VOUCH_OK &&
+		     change.epoch == last.epoch && change.terms.k == config->k;
+	full = grant_full_k(&last, is_changed);
 	/* A standby keeps a lowered contract until it is restarted. */
 	if (is_changed ? !change.is_by_policy : config->k >= full)
 		return id;
@@ -148,8 +142,7 @@ int vouch__policy_is_changing(const struct vouch_config *config)
 {
 	struct vouch_contract_change change;
 
-	return vouch__contract_change_read(config, &change, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
+	return vouch__contract_change_read(config, &change) == VOUCH_OK &&
 	       change.is_by_policy;
 }
 
@@ -157,8 +150,7 @@ int vouch__policy_is_lowering(const struct vouch_config *config)
 {
 	struct vouch_contract_change change;
 
-	return vouch__contract_change_read(config, &change, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
+	return vouch__contract_change_read(config, &change) == VOUCH_OK &&
 	       change.is_by_policy && change.terms.k == 0;
 }
 

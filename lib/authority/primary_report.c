@@ -9,12 +9,6 @@
 
 /* --- the primary ---------------------------------------------------------- */
 
-static int is_writable(const struct vouch_probe *probe)
-{
-	return probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_NO;
-}
-
 /* Epoch 1 is an adoption: the server runs as it did before, until it is given
  * to its agent, and has no incarnation on its command line (P6-A3). */
 static int is_adopted(const char *name, const struct vouch_probe *probe,
@@ -71,8 +65,7 @@ static void none_writable_describe(const struct vouch_cluster_grant *grant,
 				  : "was granted a promotion whose outcome is "
 				    "unknown";
 
-	if (holder && holder->condition == VOUCH_PRESENT &&
-	    holder->in_recovery == VOUCH_YES) {
+	if (holder && vouch__probe_is_standby(holder)) {
 		holding->kind = VOUCH_HOLDING_NOBODY;
 		VOUCH_PRINT(holding->text,
 			    "no primary: epoch %" PRIu64 " was granted to "
@@ -99,7 +92,7 @@ void vouch__holding_tell(const struct vouch_config *config,
 
 	memset(holding, 0, sizeof(*holding));
 	for (uint32_t i = 0; i < config->member_count; i++) {
-		if (is_writable(&probes[i])) {
+		if (member_is_writable(&probes[i])) {
 			writable++;
 			at = i;
 		}

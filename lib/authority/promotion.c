@@ -74,8 +74,7 @@ static enum vouch_error_code rival_pass(struct vouch_context *context,
 		    "P6-A2: a promotion of %s was requested at the same "
 		    "time; in the order of node names, %s goes first",
 		    name, gives_way ? name : "this node");
-	if (context->progress)
-		context->progress(text);
+	vouch__standby_report(context, text);
 	if (gives_way) {
 		context->engine->claim_release(*claim);
 		*claim = NULL;
@@ -124,16 +123,12 @@ static void holder_note(struct vouch_promotion *run,
  * grant that did not come to nothing. */
 static void holder_recall(struct vouch_promotion *run)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	const struct vouch_cluster_grant *last;
-	uint32_t count = VOUCH_GRANTS_MAX;
+	struct vouch_cluster_grant last;
 
-	if (vouch__records_grants(run->context->journal, grants, &count,
-				  VOUCH_IGNORED) != VOUCH_OK)
-		return;
-	last = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
-	if (last)
-		VOUCH_COPY(run->holder, last->holder);
+	(void)vouch__records_standing(run->context->journal, &last,
+				      VOUCH_IGNORED);
+	if (last.epoch != 0)
+		VOUCH_COPY(run->holder, last.holder);
 }
 
 /* Decides from the very bytes that are journalled, so that a replay has all

@@ -11,6 +11,7 @@
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
 #include "records/peers/testimony.h"
+#include "storage/state_file.h"
 
 /* With the run, other nodes can distinguish a later fencing from an earlier one
  * (lib/records/authority/fencing_snapshot.h). */
@@ -51,9 +52,7 @@ static int testified_add(const struct vouch_promotion *run,
 
 	if (!context->cluster || !context->cluster_ops->notes_observe)
 		return 1;
-	if (context->cluster_ops->notes_observe(context->cluster, run->deadline,
-						attributes,
-						VOUCH_IGNORED) != VOUCH_OK)
+	if (!vouch__notes_read(context, run->deadline, attributes))
 		return 0;
 	VOUCH_EACH (attribute, attributes->by, attributes->count) {
 		vouch__testimony_read(attribute->text, testimony);
@@ -125,11 +124,9 @@ static void grant_end(struct vouch_context *context,
 
 	if (!context->cluster)
 		return;
-	if (context->cluster_ops->grant_close(
-		    context->cluster, deadline, epoch, outcome,
-		    epoch > 4 ? epoch - 4 : 0, &error) != VOUCH_OK &&
-	    context->progress)
-		context->progress(error.text);
+	if (VOUCH_MANAGER(context, grant_close, deadline, epoch, outcome,
+			  epoch > 4 ? epoch - 4 : 0, &error) != VOUCH_OK)
+		vouch__standby_report(context, error.text);
 }
 
 static enum vouch_error_code marker_put(struct vouch_promotion *run,
@@ -186,7 +183,8 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 void vouch__promotion_grant_void(struct vouch_promotion *run,
 				 struct vouch_cluster_grant *grant)
 {
-	if (vouch__marker_remove(run->config, VOUCH_IGNORED) != VOUCH_OK)
+	if (vouch__state_remove(run->config, VOUCH_FILE_MARKER,
+				VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	grant->outcome = VOUCH_GRANT_VOID;
 	if (vouch__record_grant(run->context->journal, grant, VOUCH_IGNORED) !=

@@ -10,8 +10,7 @@
 void vouch__promotion_progress(struct vouch_promotion *run, const char *text)
 {
 	vouch__log(LOG_DEBUG, "%s: %s", run->result->request_id, text);
-	if (run->context->progress)
-		run->context->progress(text);
+	vouch__standby_report(run->context, text);
 }
 
 /* With synchronous replication the outage lasts until vouch__pause_finish(). */

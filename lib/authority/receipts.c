@@ -127,8 +127,7 @@ static enum vouch_error_code facts_read(struct waiting *it)
 	VOUCH_TRY(
 		vouch__granted_read(it->context, deadline, granted, it->error));
 	VOUCH_TRY(granted->cluster);
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_HAPPENED);
+	last = VOUCH_LAST_GRANT(granted, HAPPENED);
 	it->is_amended = last && last->amendment.number != 0;
 	testified = vouch__testified_epoch(it->context, deadline, granted);
 	it->announcement.epoch = MAX(testified, it->announcement.epoch);
@@ -253,9 +252,9 @@ static enum vouch_error_code probes_request(struct waiting *it)
 		if (receipt->runs_pacemaker != VOUCH_YES ||
 		    receipt->on_disk == VOUCH_YES)
 			continue;
-		VOUCH_TRY(context->cluster_ops->probe_request(
-			context->cluster, vouch__deadline_in(READ_MS),
-			name_of(it, i), it->error));
+		VOUCH_TRY(VOUCH_MANAGER(context, probe_request,
+					vouch__deadline_in(READ_MS),
+					name_of(it, i), it->error));
 		/* Pacemaker may never probe a member that has not joined. */
 		if (has_result(&it->seen.operations[i]) ||
 		    receipt->reports_disk == VOUCH_YES)
@@ -338,10 +337,8 @@ static int all_store_grants(struct waiting *it)
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	struct vouch_context *context = it->context;
 
-	if (!context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(
-		    context->cluster, vouch__deadline_in(READ_MS),
-		    &it->attributes, VOUCH_IGNORED) != VOUCH_OK)
+	if (!vouch__notes_read(context, vouch__deadline_in(READ_MS),
+			       &it->attributes))
 		return 0;
 	for (uint32_t i = 0; i < it->seen.facts.count; i++) {
 		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);

@@ -25,8 +25,8 @@ static void grant_publish(struct vouch_context *context,
 		return;
 	/* The cluster may not have it: the claim was never made, and that is
 	 * as good as void. */
-	(void)!context->cluster_ops->grant_close(
-		context->cluster, deadline, epoch, outcome, 0, VOUCH_IGNORED);
+	(void)!VOUCH_MANAGER(context, grant_close, deadline, epoch, outcome, 0,
+			     VOUCH_IGNORED);
 }
 
 static enum vouch_error_code seen_read(struct vouch_context *context,
@@ -186,9 +186,8 @@ static void grant_restore(struct vouch_context *context,
 	if (code == VOUCH_OK)
 		code = vouch__gate_repeat(context, &claim, deadline, &error);
 	if (code == VOUCH_OK)
-		code = context->cluster_ops->grant_close(
-			context->cluster, deadline, grant->epoch,
-			grant->outcome, 0, &error);
+		code = VOUCH_MANAGER(context, grant_close, deadline,
+				     grant->epoch, grant->outcome, 0, &error);
 	event_report(context, grant->epoch,
 		     code == VOUCH_OK
 			     ? "the record was restored from the journal"
@@ -215,10 +214,10 @@ static void amendment_restore(struct vouch_context *context,
 {
 	struct vouch_error error = { 0 };
 
-	if (context->cluster_ops->grant_amend(context->cluster, deadline, own,
-					      0, &error) != VOUCH_OK &&
-	    error.code != VOUCH_E_CONFLICT && context->progress)
-		context->progress(error.text);
+	if (VOUCH_MANAGER(context, grant_amend, deadline, own, 0, &error) !=
+		    VOUCH_OK &&
+	    error.code != VOUCH_E_CONFLICT)
+		vouch__standby_report(context, error.text);
 }
 
 /* The CIB may have been replaced by one from before the grant, which is all
@@ -233,8 +232,8 @@ static void own_newest_restore(struct vouch_context *context,
 			       const struct vouch_grants_seen *seen)
 {
 	const struct vouch_cluster_grant *own = NULL;
-	const struct vouch_cluster_grant *newest = vouch__granted_last(
-		seen->grants, seen->count, VOUCH_GRANTED_AT_ALL);
+	const struct vouch_cluster_grant *newest =
+		VOUCH_LAST_GRANT(seen, AT_ALL);
 
 	VOUCH_EACH (grant, grants, count)
 		if (strcmp(grant->holder, context->config->node) == 0 &&
@@ -284,8 +283,7 @@ void vouch__grant_keep(struct vouch_context *context,
 				grant_publish(context, deadline, claim->epoch,
 					      VOUCH_GRANT_VOID);
 	/* A later void grant does not supersede this grant. */
-	newest = vouch__granted_last(own->grants, own->count,
-				     VOUCH_GRANTED_STANDING);
+	newest = VOUCH_LAST_GRANT(own, STANDING);
 	if (newest && vouch__cluster_grant_happened(newest) &&
 	    strcmp(newest->holder, context->config->node) == 0 &&
 	    vouch__granted_epoch(grants, count, VOUCH_GRANTED_AT_ALL) <
@@ -320,8 +318,7 @@ grant_resolve(struct vouch_context *context,
 	/* A standby serves readers all the same; nothing is promoted (P6-F1).
 	 */
 	if (code == VOUCH_E_MALFORMED) {
-		if (context->progress)
-			context->progress(error->text);
+		vouch__standby_report(context, error->text);
 		seen->unread = 1;
 		code = VOUCH_OK;
 	}
@@ -462,9 +459,9 @@ static enum vouch_error_code previous_incarnation_remove(
 		    marker->epoch, marker->incarnation, incarnation);
 	VOUCH_TRY(vouch__incarnation_journal(context->journal, incarnation, why,
 					     error));
-	VOUCH_TRY(vouch__marker_remove(context->config, error));
-	if (context->progress)
-		context->progress(why);
+	VOUCH_TRY(
+		vouch__state_remove(context->config, VOUCH_FILE_MARKER, error));
+	vouch__standby_report(context, why);
 	return VOUCH_OK;
 }
 
@@ -498,7 +495,8 @@ vouch__recover_locked(struct vouch_context *context,
 	VOUCH_TRY(vouch__attempt_recover(context, &durable, error));
 	/* What starts now is a standby, whatever it was. */
 	if (marked)
-		return vouch__marker_remove(context->config, error);
+		return vouch__state_remove(context->config, VOUCH_FILE_MARKER,
+					   error);
 	return VOUCH_OK;
 }
 

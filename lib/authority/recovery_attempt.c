@@ -306,8 +306,7 @@ vouch__attempt_recover(struct vouch_context *context,
 {
 	struct vouch_ending ending = { .epoch = 0 };
 	enum vouch_error_code code = vouch__journal_find_standing(
-		context->journal, VOUCH_RECORD_REQUEST, NULL, NULL,
-		&ending.request, error);
+		context->journal, VOUCH_RECORD_REQUEST, &ending.request, error);
 
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;

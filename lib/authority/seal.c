@@ -29,8 +29,7 @@ static enum vouch_error_code cluster_read(struct vouch_context *context,
 	if (!context->cluster_ops)
 		return VOUCH_OK;
 	if (!context->cluster)
-		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"there is no connection to Pacemaker");
+		return VOUCH_NO_CLUSTER(error);
 	code = context->cluster_ops->seal_observe(context->cluster, deadline,
 						  seal, error);
 	if (code == VOUCH_OK)
@@ -156,12 +155,11 @@ enum vouch_error_code vouch__seal_break(struct vouch_context *context,
 					int *sealed, struct vouch_error *error)
 {
 	struct vouch_cluster_seal told;
-	struct vouch_error own = { 0 };
 	enum vouch_error_code code = cluster_break(
 		context, epoch, incarnation, deadline, &told, error);
 	enum vouch_error_code journalled =
 		journal_break(context, epoch, incarnation, &told, sealed,
-			      code == VOUCH_OK ? error : &own);
+			      code == VOUCH_OK ? error : VOUCH_IGNORED);
 
 	return code != VOUCH_OK ? code : journalled;
 }
@@ -211,10 +209,8 @@ static enum vouch_answer newest_find(struct vouch_context *context,
 	enum vouch_error_code code =
 		vouch__granted_read(context, deadline, granted, VOUCH_IGNORED);
 
-	*newest = vouch__granted_epoch(granted->grants, granted->count,
-				       VOUCH_GRANTED_STANDING);
-	*happened = vouch__granted_epoch(granted->grants, granted->count,
-					 VOUCH_GRANTED_HAPPENED);
+	*newest = VOUCH_LAST_EPOCH(granted, STANDING);
+	*happened = VOUCH_LAST_EPOCH(granted, HAPPENED);
 	/* Nor does a configuration that may lack a grant say who was granted what. */
 	return code == VOUCH_OK && context->cluster &&
 			       granted->cluster == VOUCH_OK &&

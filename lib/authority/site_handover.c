@@ -129,8 +129,8 @@ vouch__site_seal_find(struct vouch_context *context,
 		      struct vouch_error *error)
 {
 	const struct vouch_cluster_grant *held = &standing->held;
-	enum vouch_error_code code = context->cluster_ops->seal_observe(
-		context->cluster, deadline, seal, error);
+	enum vouch_error_code code =
+		VOUCH_MANAGER(context, seal_observe, deadline, seal, error);
 
 	if (code != VOUCH_OK && code != VOUCH_E_NOT_FOUND)
 		return code;
@@ -327,8 +327,8 @@ static enum vouch_error_code seal_put(struct claim *it)
 
 	memcpy(seal.node, it->grants[0].holder, VOUCH_NAME_SIZE);
 	memcpy(seal.incarnation, it->grants[0].incarnation, VOUCH_NAME_SIZE);
-	return it->context->cluster_ops->seal_record(
-		it->context->cluster, it->deadline, &seal, it->error);
+	return VOUCH_MANAGER(it->context, seal_record, it->deadline, &seal,
+			     it->error);
 }
 
 enum vouch_error_code vouch__site_take(struct vouch_context *context,

@@ -389,8 +389,6 @@ enum vouch_cib_change {
 	VOUCH_CHANGE_DELETION = 2, /* of any resource, or of a part of it */
 };
 
-struct vouch_loss; /* common/operator_decisions.h, as the next */
-struct vouch_losses;
 struct vouch_site; /* cluster/administration.h */
 struct vouch_site_change;
 struct vouch_connections; /* cluster/connections.h */

@@ -58,8 +58,8 @@ static enum vouch_error_code epoch_find(struct override *it, uint64_t *newest)
 	VOUCH_TRY(overrides_newest_epoch(&it->context, it->probes, it->deadline,
 					 newest, &it->error));
 	if (*newest == 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"vouch has not adopted this database yet. On the "
 			"running primary, run: vouch adopt");
 	return VOUCH_OK;
@@ -76,17 +76,17 @@ static enum vouch_error_code absence_check(struct override *it)
 
 	if (member &&
 	    it->probes[member - config->members].condition != VOUCH_ABSENT)
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"the server on %s is responding, so "
-					"that node is not powered off",
-					name);
+		return VOUCH_FAIL(it, ARGUMENT,
+				  "the server on %s is responding, so "
+				  "that node is not powered off",
+				  name);
 	VOUCH_TRY(member_node(&it->context, it->deadline, name, &node,
 			      &it->error));
 	if (node.online == VOUCH_YES)
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"Pacemaker reports %s as online, so "
-					"that node is not powered off",
-					name);
+		return VOUCH_FAIL(it, ARGUMENT,
+				  "Pacemaker reports %s as online, so "
+				  "that node is not powered off",
+				  name);
 	return VOUCH_OK;
 }
 
@@ -96,8 +96,8 @@ static enum vouch_error_code down_check(struct override *it)
 	struct vouch_view view = { 0 };
 
 	if (!context->cluster_ops)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"without Pacemaker, vouch cannot detect that %s has "
 			"restarted, so the override must be part of the "
 			"promotion request. On the standby, run: vouch promote "
@@ -107,8 +107,8 @@ static enum vouch_error_code down_check(struct override *it)
 		return cluster_is_silent(context->config, &it->error);
 	VOUCH_TRY(cluster_is_quorate(context, it->deadline, &it->error));
 	VOUCH_TRY(absence_check(it));
-	VOUCH_TRY(context->cluster_ops->view_observe(
-		context->cluster, it->deadline, &view, &it->error));
+	VOUCH_TRY(VOUCH_MANAGER(context, view_observe, it->deadline, &view,
+				&it->error));
 	it->override.ring_leader = view.ring_leader;
 	it->override.ring_seq = view.ring_seq;
 	return VOUCH_OK;
@@ -138,9 +138,8 @@ static const char *candidate_find(struct override *it)
 
 	if (it->override.kind == VOUCH_WORD_AUTHORIZE)
 		return it->override.node;
-	if (context->cluster_ops->nodes_observe(context->cluster, it->deadline,
-						nodes, &count,
-						VOUCH_IGNORED) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, nodes_observe, it->deadline, nodes, &count,
+			  VOUCH_IGNORED) != VOUCH_OK)
 		return NULL;
 	for (uint32_t i = 0; i < count; i++) {
 		if (nodes[i].operations.last == VOUCH_OP_PROMOTE &&
@@ -237,9 +236,8 @@ vouch__override(struct vouch_call *call,
 enum { PRIMARY_MS = 120000, POLL_MS = 1000, UNMANAGED_S = 600 };
 
 #define CLUSTER(op, ...)                                                       \
-	it->context.cluster_ops->op(it->context.cluster,                       \
-				    vouch__deadline_in(it->call->timeout_ms),  \
-				    __VA_ARGS__, &it->error)
+	VOUCH_CLUSTER(it, op, vouch__deadline_in(it->call->timeout_ms),        \
+		      __VA_ARGS__)
 
 static enum vouch_error_code nodes_read(struct override *it)
 {
@@ -279,10 +277,10 @@ static enum vouch_error_code all_check(void *state)
 			return member_unknown(&it->call->config, *name,
 					      &it->error);
 		if (vouch__is_member(&view, node.cluster_id))
-			return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-						"Corosync is running on %s, so "
-						"that node is not powered off",
-						*name);
+			return VOUCH_FAIL(it, ARGUMENT,
+					  "Corosync is running on %s, so "
+					  "that node is not powered off",
+					  *name);
 	}
 	return nodes_read(it);
 }

@@ -18,7 +18,6 @@
 #include "call/call.h"
 #include "engines/postgresql/inventory/inventory.h"
 
-struct json_object;
 struct impact_entry;
 
 /* A structure of zero bytes is an impact without an inventory or entries. */

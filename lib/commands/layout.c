@@ -26,28 +26,17 @@ void item_encode(struct json_object *list, const struct vouch_item *item)
 	(void)json_object_array_add(list, json);
 }
 
-static const char *text_at(struct json_object *json, size_t at)
-{
-	const char *text =
-		json_object_is_type(json, json_type_array)
-			? json_object_get_string(
-				  json_object_array_get_idx(json, at))
-			: NULL;
-
-	return text ? text : "";
-}
-
 void items_decode(struct json_object *list, struct vouch_inventory *inventory)
 {
-	if (!json_object_is_type(list, json_type_array))
-		return;
 	VOUCH_EACH_ELEMENT (json, list) {
 		for (int kind = 0; kind < VOUCH_ITEM_KIND_COUNT; kind++)
-			if (!strcmp(text_at(json, 0),
+			if (!strcmp(vouch__json_text_at(json, 0),
 				    vouch__item_kind_name(kind)))
 				vouch__inventory_add(
-					inventory, kind, text_at(json, 1),
-					text_at(json, 2), text_at(json, 3));
+					inventory, kind,
+					vouch__json_text_at(json, 1),
+					vouch__json_text_at(json, 2),
+					vouch__json_text_at(json, 3));
 	}
 }
 

@@ -18,8 +18,6 @@
 #include "engines/postgresql/files/tree.h"
 #include "engines/postgresql/inventory/inventory.h"
 
-struct json_object;
-
 #define LAYOUT_OWN "own"     /* replaces the primary's file */
 #define LAYOUT_EXTRA "extra" /* kept aside if the primary has such a file */
 #define LAYOUT_OWNERSHIP                                                       \

@@ -31,12 +31,6 @@ enum vouch_error_code random_id_make(const char *prefix, char *id, size_t size,
 
 /* --- waits --------------------------------------------------------------- */
 
-int vouch__probe_is_standby(const struct vouch_probe *probe)
-{
-	return probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_YES;
-}
-
 /* A query at the deadline could only fail, and would erase the last answers. */
 uint32_t vouch__primary_await(struct vouch_context *context,
 			      struct vouch_deadline deadline, uint64_t epoch,

@@ -29,9 +29,6 @@ VOUCH_MUST_CHECK enum vouch_error_code
 random_id_make(const char *prefix, char *id, size_t size,
 	       struct vouch_error *error);
 
-/* Returns true if the server has answered as a standby. */
-int vouch__probe_is_standby(const struct vouch_probe *probe);
-
 /* Waits until a member accepts writes in an epoch after `epoch`, and returns
  * its index. Returns the number of members at the deadline. `probes` has the
  * last answers in both cases. */

@@ -31,9 +31,9 @@ static int has_progressed(struct vouch_progress_wait *wait)
 	int has_completed;
 
 	if (!context->cluster || !context->cluster_ops->resource_observe ||
-	    context->cluster_ops->resource_observe(
-		    context->cluster, vouch__deadline_in(QUERY_MS), state,
-		    VOUCH_IGNORED) != VOUCH_OK)
+	    VOUCH_MANAGER(context, resource_observe,
+			  vouch__deadline_in(QUERY_MS), state,
+			  VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	has_completed = wait->has_checked && state->done_s != wait->done_s;
 	wait->done_s = state->done_s;

@@ -49,6 +49,9 @@ struct vouch_step {
 #define VOUCH_CLUSTER(it, operation, ...)                                      \
 	(it)->context.cluster_ops->operation((it)->context.cluster,            \
 					     __VA_ARGS__, &(it)->error)
+#define VOUCH_ADMIN(it, operation, ...)                                        \
+	vouch__admin_of((it)->config)                                          \
+		->operation((it)->config, __VA_ARGS__, &(it)->error)
 
 /* Every member but `steps` may be NULL. */
 struct vouch_procedure {

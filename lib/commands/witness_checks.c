@@ -54,10 +54,9 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 			offline = config->members[i].name;
 	if (!offline || n.members <= 2 || n.k == 0)
 		return VOUCH_OK;
-	VOUCH_TRY(context->cluster_ops->notes_observe(
-		context->cluster, deadline, attributes, error));
-	VOUCH_TRY(context->cluster_ops->view_observe(context->cluster, deadline,
-						     &view, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, notes_observe, deadline, attributes,
+				error));
+	VOUCH_TRY(VOUCH_MANAGER(context, view_observe, deadline, &view, error));
 	n.has_majority =
 		view.by_majority == VOUCH_YES && (int)view.voters >= n.members;
 	for (int i = 0; i < n.members; i++) {
@@ -91,9 +90,9 @@ enum vouch_error_code vouch__successor_rule_out(struct vouch_context *context,
 
 	if (!context->cluster || context->config->member_count <= 2)
 		return VOUCH_OK;
-	VOUCH_TRY(context->cluster_ops->notes_observe(
-		context->cluster, vouch__deadline_in(READ_MS), attributes,
-		error));
+	VOUCH_TRY(VOUCH_MANAGER(context, notes_observe,
+				vouch__deadline_in(READ_MS), attributes,
+				error));
 	if (!vouch__holder_may_be_replaced(context->config, attributes,
 					   primary))
 		return VOUCH_OK;

@@ -33,12 +33,11 @@ static long number_read(const char *path, const char *begin)
 {
 	char text[32] = "", *end;
 	size_t skip = strlen(begin);
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	VOUCH_OWNED_FD(fd) =
+		open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	ssize_t got = fd >= 0 ? read(fd, text, sizeof(text) - 1) : -1;
 	long number;
 
-	if (fd >= 0)
-		(void)close(fd);
 	if (got <= 0 || strncmp(text, begin, skip) != 0 ||
 	    text[skip] < '1' || text[skip] > '9')
 		return 0;

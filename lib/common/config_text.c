@@ -93,8 +93,7 @@ char *vouch__saved_text_read(const char *path, struct vouch_error *error)
 	}
 	if (!in) {
 		(void)vouch__error_set(error, VOUCH_E_CONFIG,
-				       "could not open file %s: %s", path,
-				       strerror(errno));
+				       "could not open file %s: %m", path);
 		return NULL;
 	}
 	text = malloc(FILE_MAX + 2);

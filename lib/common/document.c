@@ -548,7 +548,7 @@ static enum vouch_error_code text_check(struct json_object *json,
 					const char *what,
 					struct vouch_error *error)
 {
-	struct json_object *again;
+	VOUCH_OWNED_JSON(again) = NULL;
 	enum vouch_error_code code =
 		vouch__document_parse(text, length, what, &again, error);
 
@@ -557,7 +557,6 @@ static enum vouch_error_code text_check(struct json_object *json,
 	if (code == VOUCH_E_MALFORMED ||
 	    (code == VOUCH_OK && !json_object_equal(json, again)))
 		code = VOUCH_E_MEMORY;
-	json_object_put(again);
 	if (code == VOUCH_E_MEMORY)
 		(void)vouch__error_set(error, code, "out of memory");
 	return code;

@@ -22,8 +22,7 @@ static enum vouch_error_code owners_check(const char *path,
 	struct stat seen;
 
 	if (!real)
-		return vouch__error_set(error, VOUCH_E_IO, "%s",
-					strerror(errno));
+		return vouch__error_set(error, VOUCH_E_IO, "%m");
 	for (char *end; (end = strrchr(real, '/')) != NULL; *end = '\0')
 		if (stat(real, &seen) != 0 || seen.st_uid != 0 ||
 		    (seen.st_mode & (S_IWGRP | S_IWOTH)))

@@ -209,6 +209,20 @@ size_t vouch__json_length(const struct json_object *array)
 		       : 0;
 }
 
+struct json_object *vouch__json_at(const struct json_object *array, size_t at)
+{
+	return at < vouch__json_length(array)
+		       ? json_object_array_get_idx(array, at)
+		       : NULL;
+}
+
+const char *vouch__json_text_at(const struct json_object *array, size_t at)
+{
+	const char *text = json_object_get_string(vouch__json_at(array, at));
+
+	return text ? text : "";
+}
+
 const char *vouch__json_line(struct json_object *json)
 {
 	return json_object_to_json_string_ext(json, JSON_C_TO_STRING_PLAIN);

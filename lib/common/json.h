@@ -57,8 +57,6 @@ vouch__json_put_u64(struct json_object *object, const char *key,
 
 /* Documents, read whole or not at all, and written so that they can be read. */
 
-struct json_object;
-
 enum {
 	VOUCH_DOCUMENT_MAX = 4 * 1024 * 1024, /* bytes */
 	VOUCH_DOCUMENT_DEPTH = 12,
@@ -188,6 +186,9 @@ const char *vouch__json_text(struct json_object *json, const char *key);
 struct json_object *vouch__json_array(struct json_object *json,
 				      const char *key);
 size_t vouch__json_length(const struct json_object *array);
+struct json_object *vouch__json_at(const struct json_object *array, size_t at);
+/* An element of another type than a string reads as its JSON. */
+const char *vouch__json_text_at(const struct json_object *array, size_t at);
 
 /* Sets `item` to each element of an array. The outer loop runs once, and only
  * declares the index. */

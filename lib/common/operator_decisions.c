@@ -5,8 +5,6 @@
  */
 #include "common/operator_decisions.h"
 
-#include <json-c/json.h>
-
 #include "common/json.h"
 
 /* --- authorizations and overrides ----------------------------------------- */

@@ -23,12 +23,6 @@ void members_ask(struct vouch_context *context, struct vouch_deadline deadline,
 	vouch__probe_all(context, wanted, deadline, probes);
 }
 
-int member_is_writable(const struct vouch_probe *probe)
-{
-	return probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_NO;
-}
-
 uint32_t members_primary(const struct vouch_config *config,
 			 const struct vouch_probe *probes)
 {
@@ -95,8 +89,8 @@ enum vouch_error_code member_node(struct vouch_context *context,
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
 	uint32_t count = VOUCH_NODES_MAX;
-	enum vouch_error_code code = context->cluster_ops->nodes_observe(
-		context->cluster, deadline, nodes, &count, error);
+	enum vouch_error_code code = VOUCH_MANAGER(
+		context, nodes_observe, deadline, nodes, &count, error);
 
 	memset(found, 0, sizeof(*found));
 	for (uint32_t i = 0; code == VOUCH_OK && i < count; i++) {
@@ -138,9 +132,8 @@ void members_stopped_inform(struct vouch_context *context,
 		if (member_node(context, deadline, name, &node, &error) !=
 			    VOUCH_OK ||
 		    (node.online == VOUCH_YES && member_is_stopped(&node) &&
-		     context->cluster_ops->probe_request(context->cluster,
-							 deadline, name,
-							 &error) != VOUCH_OK))
+		     VOUCH_MANAGER(context, probe_request, deadline, name,
+				   &error) != VOUCH_OK))
 			vouch__log(LOG_WARNING, "%s", error.text);
 	}
 }
@@ -177,9 +170,8 @@ static void state_read(struct vouch_context *context,
 		       struct vouch_resource_state *state)
 {
 	if (!context->cluster_ops->resource_observe ||
-	    context->cluster_ops->resource_observe(context->cluster, deadline,
-						   state,
-						   VOUCH_IGNORED) != VOUCH_OK)
+	    VOUCH_MANAGER(context, resource_observe, deadline, state,
+			  VOUCH_IGNORED) != VOUCH_OK)
 		memset(state, 0, sizeof(*state));
 }
 
@@ -257,9 +249,8 @@ static enum vouch_error_code quorum_lacks(struct vouch_context *context,
 	char text[VOUCH_PHRASE_SIZE];
 	uint32_t count = VOUCH_NODES_MAX;
 
-	if (context->cluster_ops->nodes_observe(context->cluster, deadline,
-						nodes, &count,
-						error) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, nodes_observe, deadline, nodes, &count,
+			  error) != VOUCH_OK)
 		count = 0;
 	for (uint32_t i = 0; i < count; i++) {
 		if (nodes[i].online != VOUCH_YES)
@@ -281,8 +272,7 @@ enum vouch_error_code cluster_is_quorate(struct vouch_context *context,
 {
 	struct vouch_view view = { 0 };
 
-	VOUCH_TRY(context->cluster_ops->view_observe(context->cluster, deadline,
-						     &view, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, view_observe, deadline, &view, error));
 	return view.quorate != VOUCH_YES
 		       ? quorum_lacks(context, deadline, error)
 		       : VOUCH_OK;
@@ -295,8 +285,8 @@ enum vouch_error_code cluster_is_acting(struct vouch_context *context,
 	enum vouch_answer managed = VOUCH_UNKNOWN;
 
 	VOUCH_TRY(cluster_is_quorate(context, deadline, error));
-	VOUCH_TRY(context->cluster_ops->managed_observe(
-		context->cluster, deadline, &managed, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, managed_observe, deadline, &managed,
+				error));
 	return managed != VOUCH_YES ? idle_report(context, deadline, error)
 				    : VOUCH_OK;
 }

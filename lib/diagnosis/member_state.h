@@ -14,7 +14,6 @@
 /* By the configuration's order. */
 void members_ask(struct vouch_context *context, struct vouch_deadline deadline,
 		 struct vouch_probe probes[VOUCH_NODES_MAX]);
-int member_is_writable(const struct vouch_probe *probe);
 /* The one member that takes writes; the newer epoch, should there be two for a
  * moment. The number of members when there is none. */
 uint32_t members_primary(const struct vouch_config *config,

@@ -131,8 +131,7 @@ enum vouch_error_code vouch__health(struct vouch_call *call,
 	*health = (struct vouch_health){ .lag = { VOUCH_LAG_UNKNOWN,
 						  VOUCH_LAG_UNKNOWN } };
 	VOUCH_COPY(health->node, call->config.node);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	*error = snapshot->unseen;
 	if (error->code == VOUCH_OK)
 		health_judge(snapshot, query, health);

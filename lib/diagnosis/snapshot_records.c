@@ -14,8 +14,8 @@
 static void newest_take(const struct vouch_testimony *from,
 			struct vouch_cluster_grant *newest)
 {
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		from->grants, from->count, VOUCH_GRANTED_HAPPENED);
+	const struct vouch_cluster_grant *last =
+		VOUCH_LAST_GRANT(from, HAPPENED);
 
 	if (last && last->epoch > newest->epoch)
 		*newest = *last;
@@ -97,8 +97,8 @@ static void lacking_describe(const struct vouch_cluster_grant *newest,
 static void following_describe(const struct vouch_granted *granted,
 			       struct lost_records *lost)
 {
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *last =
+		VOUCH_LAST_GRANT(granted, STANDING);
 
 	if (last && vouch__grant_is_ceded(last))
 		VOUCH_PRINT(lost->fix,
@@ -135,7 +135,7 @@ static void lost_records_find(struct vouch_context *context,
 			"fixed. On each node, run: vouch --version");
 		return;
 	}
-	context->cluster_ops->generation_seen(context->cluster, generation);
+	VOUCH_MANAGER(context, generation_seen, generation);
 	witnesses_ask(context, published, &witnesses, &newest);
 	lost->may_predate_leave = granted->from_cluster > 0 &&
 				  witnesses.generation < generation->doubted;
@@ -250,12 +250,10 @@ static void grants_count(const struct vouch_granted *granted,
 	snapshot->witness.journal_epoch = last ? last->epoch : 0;
 	snapshot->witness.cluster_epoch = vouch__granted_epoch(
 		granted->grants, granted->from_cluster, VOUCH_GRANTED_STANDING);
-	snapshot->overrides_epoch = vouch__granted_epoch(
-		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
+	snapshot->overrides_epoch = VOUCH_LAST_EPOCH(granted, AT_ALL);
 	snapshot->is_hearsay = !last;
 	if (!last)
-		last = vouch__granted_last(granted->grants, granted->count,
-					   VOUCH_GRANTED_STANDING);
+		last = VOUCH_LAST_GRANT(granted, STANDING);
 	if (last) {
 		snapshot->newest_epoch = last->epoch;
 		snapshot->k =

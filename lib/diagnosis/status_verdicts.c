@@ -27,8 +27,7 @@ static char *answer_on(const struct vouch_evidence *evidence, uint8_t candidate,
 	VOUCH_LOCAL(struct vouch_evidence, changed);
 	struct vouch_what_if what_if = { 0 };
 	VOUCH_OWNED_TEXT(document) = NULL;
-	struct vouch_proof *proof;
-	char *answer;
+	VOUCH_OWNED(struct vouch_proof, proof) = NULL;
 	size_t length;
 
 	if (candidate != evidence->request.candidate)
@@ -45,9 +44,7 @@ static char *answer_on(const struct vouch_evidence *evidence, uint8_t candidate,
 	    vouch__proof_make(document, length, &proof, NULL, NULL) ==
 		    VOUCH_UNDECIDED)
 		return NULL;
-	answer = strdup(proof->verdict.permitted == 1 ? "permit" : proof->why);
-	free(proof);
-	return answer;
+	return strdup(proof->verdict.permitted == 1 ? "permit" : proof->why);
 }
 
 /*

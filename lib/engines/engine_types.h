@@ -221,6 +221,19 @@ struct vouch_text_order {
 	uint64_t run; /* that server's start, in microseconds */
 };
 
+/* Returns true if the server has answered as a standby. */
+static inline int vouch__probe_is_standby(const struct vouch_probe *probe)
+{
+	return probe->condition == VOUCH_PRESENT &&
+	       probe->in_recovery == VOUCH_YES;
+}
+
+static inline int member_is_writable(const struct vouch_probe *probe)
+{
+	return probe->condition == VOUCH_PRESENT &&
+	       probe->in_recovery == VOUCH_NO;
+}
+
 /* Only what both name can differ. */
 static inline int vouch__text_order_differs(const char *a, const char *b)
 {

@@ -119,12 +119,6 @@ struct vouch_probing {
 	struct vouch_prober probers[VOUCH_NODES_MAX];
 	struct vouch_probe probes[VOUCH_NODES_MAX]; /* once it has ended */
 };
-void vouch__probing_start(struct vouch_probing *probing,
-			  struct vouch_context *context, const uint8_t *wanted,
-			  struct vouch_deadline deadline);
-/* Waits for all. `reasons` may be NULL. */
-void vouch__probing_end(struct vouch_probing *probing,
-			struct vouch_error reasons[VOUCH_NODES_MAX]);
 /* Returns true if the member was queried and has responded, even with a
  * malformed response. */
 int vouch__probing_answered(const struct vouch_probing *probing,

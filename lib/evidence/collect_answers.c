@@ -12,6 +12,142 @@
 #include "records/authority/cluster_records.h"
 #include "storage/state_file.h"
 
+/* --- the probes' threads -------------------------------------------------- */
+
+enum { BRIEFLY_MS = 1000, SHORTLY_MS = 75 };
+
+static void *probe_run(void *argument)
+{
+	struct vouch_prober *prober = argument;
+	const struct vouch_engine *engine = prober->context->engine;
+
+	vouch__questions_join(prober->pool);
+	if (engine->listens && prober->is_brief &&
+	    !engine->listens(prober->context->config, prober->member,
+			     prober->taken, prober->deadline)) {
+		(void)vouch__error_set(&prober->error, VOUCH_E_ENGINE,
+				       "no server is running");
+		return NULL;
+	}
+	if (engine->probe(prober->context->config, prober->member,
+			  prober->deadline, prober->probe,
+			  &prober->error) != VOUCH_OK &&
+	    prober->probe->condition == VOUCH_PRESENT)
+		prober->probe->condition = VOUCH_ABSENT;
+	return NULL;
+}
+
+static int timeout_of(const struct vouch_config *config, uint8_t wanted)
+{
+	int most = config->probe_timeout_ms;
+
+	if (wanted == VOUCH_PROBE_BRIEFLY && most > BRIEFLY_MS)
+		most = BRIEFLY_MS;
+	if (wanted == VOUCH_PROBE_SHORTLY && most > SHORTLY_MS)
+		most = SHORTLY_MS;
+	return most;
+}
+
+static void probing_start(struct vouch_probing *probing,
+			  struct vouch_context *context, const uint8_t *wanted,
+			  struct vouch_deadline deadline)
+{
+	const struct vouch_config *config = context->config;
+
+	/* Only the members' entries are used, and the others are many pages. */
+	memset(probing->probers, 0, sizeof(probing->probers));
+	memset(probing->probes, 0,
+	       config->member_count * sizeof(probing->probes[0]));
+	probing->context = context;
+	vouch__questions_begin(context->engine);
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (wanted[i] && context->engine->questions_prepare)
+			context->engine->questions_prepare(config,
+							   &config->members[i]);
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		struct vouch_prober *prober = &probing->probers[i];
+
+		if (!wanted[i])
+			continue;
+		prober->context = context;
+		prober->pool = vouch__questions_pool();
+		prober->member = &config->members[i];
+		prober->is_brief = wanted[i] != VOUCH_PROBE_FULLY;
+		prober->taken = vouch__deadline_within(
+			deadline, timeout_of(config, wanted[i]));
+		prober->deadline =
+			context->engine->listens
+				? vouch__deadline_within(
+					  deadline, config->probe_timeout_ms)
+				: prober->taken;
+		prober->probe = &probing->probes[i];
+		prober->started =
+			vouch__thread_start(&prober->thread, probe_run, prober);
+	}
+}
+
+/* Waits for all. `reasons` may be NULL. */
+static void probing_end(struct vouch_probing *probing,
+			struct vouch_error reasons[VOUCH_NODES_MAX])
+{
+	for (uint32_t i = 0; i < VOUCH_NODES_MAX; i++) {
+		struct vouch_prober *prober = &probing->probers[i];
+
+		if (!prober->started)
+			continue;
+		vouch__thread_join(prober->thread);
+		if (reasons)
+			reasons[i] = prober->error;
+		/* A missing response is reported elsewhere, but a malformed one
+		 * only here. */
+		vouch__log(prober->probe->condition == VOUCH_MALFORMED
+				   ? LOG_WARNING
+				   : LOG_DEBUG,
+			   "queried %s: %s", prober->member->name,
+			   prober->error.text[0] != '\0' ? prober->error.text
+							 : "responded");
+	}
+	vouch__questions_end(probing->context->engine);
+}
+
+int vouch__probing_answered(const struct vouch_probing *probing,
+			    uint32_t member)
+{
+	return probing->probers[member].started &&
+	       probing->probes[member].condition != VOUCH_ABSENT;
+}
+
+void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
+		      struct vouch_deadline deadline,
+		      struct vouch_probe *probes)
+{
+	vouch__probe_all_with_errors(context, wanted, deadline, probes, NULL);
+}
+
+void vouch__probe_all_with_errors(struct vouch_context *context,
+				  const uint8_t *wanted,
+				  struct vouch_deadline deadline,
+				  struct vouch_probe *probes,
+				  struct vouch_error reasons[VOUCH_NODES_MAX])
+{
+	VOUCH_OWNED(struct vouch_probing, probing) = malloc(sizeof(*probing));
+
+	if (!probing) { /* no query, so no response */
+		for (uint32_t i = 0; i < context->config->member_count; i++)
+			if (wanted[i])
+				memset(&probes[i], 0, sizeof(probes[i]));
+		return;
+	}
+	probing_start(probing, context, wanted, deadline);
+	probing_end(probing, reasons);
+	for (uint32_t i = 0; i < context->config->member_count; i++) {
+		if (wanted[i])
+			probes[i] = probing->probes[i];
+	}
+}
+
+/* --- rounds of probes ----------------------------------------------------- */
+
 static int is_named_holder(const struct vouch_evidence *evidence, uint8_t node)
 {
 	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
@@ -71,7 +207,7 @@ void vouch__collect_ahead(struct vouch_context *context,
 	memset(wanted, VOUCH_PROBE_SHORTLY, sizeof(wanted));
 	context->ahead = malloc(sizeof(*context->ahead));
 	if (context->ahead)
-		vouch__probing_start(context->ahead, context, wanted, deadline);
+		probing_start(context->ahead, context, wanted, deadline);
 	if (vouch__questions_pool())
 		local_session_open(context, deadline);
 }
@@ -79,7 +215,7 @@ void vouch__collect_ahead(struct vouch_context *context,
 void vouch__collect_ahead_end(struct vouch_context *context)
 {
 	if (context->ahead)
-		vouch__probing_end(context->ahead, NULL);
+		probing_end(context->ahead, NULL);
 	free(context->ahead);
 	context->ahead = NULL;
 }
@@ -110,8 +246,7 @@ void vouch__collect_lost_begin(struct vouch_collection *collection,
 		    patience != VOUCH_PROBE_FULLY)
 			wanted[i] = patience;
 	}
-	vouch__probing_start(lost, collection->context, wanted,
-			     collection->deadline);
+	probing_start(lost, collection->context, wanted, collection->deadline);
 }
 
 /* A lost member's response counts, whichever probe has received it (P6-A1). */
@@ -120,10 +255,10 @@ void vouch__collect_lost_end(struct vouch_collection *collection,
 {
 	struct vouch_probing *ahead = collection->context->ahead;
 
-	vouch__probing_end(lost, NULL);
+	probing_end(lost, NULL);
 	if (!ahead)
 		return;
-	vouch__probing_end(ahead, NULL);
+	probing_end(ahead, NULL);
 	for (uint8_t i = 0; i < collection->config->member_count; i++) {
 		if (collection->evidence->nodes[i].online != VOUCH_NO ||
 		    vouch__probing_answered(lost, i) ||
@@ -177,12 +312,11 @@ static void first_round(struct vouch_collection *collection)
 			wanted[i] = may_be_cut_off ? VOUCH_PROBE_BRIEFLY
 						   : VOUCH_PROBE_FULLY;
 	}
-	vouch__probing_start(first, collection->context, wanted,
-			     collection->deadline);
+	probing_start(first, collection->context, wanted, collection->deadline);
 	/* What this node's server is held to stays so for as long as it runs.
 	 */
 	vouch__collect_offer(collection);
-	vouch__probing_end(first, NULL);
+	probing_end(first, NULL);
 	collection->order++;
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (i == self || !vouch__probing_answered(first, i))
@@ -233,9 +367,9 @@ static void ask_again(struct vouch_collection *collection, enum round round)
 	}
 }
 
-/* After the first round, each possible primary is probed again, because its
- * response may prove its exclusion. The WAL positions that count are read only
- * after that, and the candidate's position is read last. */
+/* After the first round those who may hold authority are asked again: their
+ * answer may be what excludes them. Only then, with exclusion behind, vouch
+ * reads the positions that count, and the candidate's own last. */
 void vouch__collect_answers(struct vouch_collection *collection,
 			    struct vouch_notes_told *attributes)
 {
@@ -290,8 +424,7 @@ static int may_report_seal(const struct vouch_evidence *evidence,
 	const struct vouch_probe *probe = &evidence->nodes[grant->holder].probe;
 
 	return grant->holder != evidence->request.candidate &&
-	       probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_YES &&
+	       vouch__probe_is_standby(probe) &&
 	       probe->incarnation[0] != '\0' &&
 	       strcmp(probe->incarnation, grant->incarnation) == 0;
 }
@@ -331,138 +464,4 @@ void vouch__collect_published_seal(struct vouch_collection *collection)
 	evidence->seal.record_lsn = published.record_lsn;
 	evidence->seal.record_crc = published.record_crc;
 	evidence->seal.unbroken = published.unbroken;
-}
-
-/* --- the probes' threads -------------------------------------------------- */
-
-enum { BRIEFLY_MS = 1000, SHORTLY_MS = 75 };
-
-static void *probe_run(void *argument)
-{
-	struct vouch_prober *prober = argument;
-	const struct vouch_engine *engine = prober->context->engine;
-
-	vouch__questions_join(prober->pool);
-	if (engine->listens && prober->is_brief &&
-	    !engine->listens(prober->context->config, prober->member,
-			     prober->taken, prober->deadline)) {
-		(void)vouch__error_set(&prober->error, VOUCH_E_ENGINE,
-				       "no server is running");
-		return NULL;
-	}
-	if (engine->probe(prober->context->config, prober->member,
-			  prober->deadline, prober->probe,
-			  &prober->error) != VOUCH_OK &&
-	    prober->probe->condition == VOUCH_PRESENT)
-		prober->probe->condition = VOUCH_ABSENT;
-	return NULL;
-}
-
-static int timeout_of(const struct vouch_config *config, uint8_t wanted)
-{
-	int most = config->probe_timeout_ms;
-
-	if (wanted == VOUCH_PROBE_BRIEFLY && most > BRIEFLY_MS)
-		most = BRIEFLY_MS;
-	if (wanted == VOUCH_PROBE_SHORTLY && most > SHORTLY_MS)
-		most = SHORTLY_MS;
-	return most;
-}
-
-void vouch__probing_start(struct vouch_probing *probing,
-			  struct vouch_context *context, const uint8_t *wanted,
-			  struct vouch_deadline deadline)
-{
-	const struct vouch_config *config = context->config;
-
-	/* Only the members' entries are used, and the others are many pages. */
-	memset(probing->probers, 0, sizeof(probing->probers));
-	memset(probing->probes, 0,
-	       config->member_count * sizeof(probing->probes[0]));
-	probing->context = context;
-	vouch__questions_begin(context->engine);
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (wanted[i] && context->engine->questions_prepare)
-			context->engine->questions_prepare(config,
-							   &config->members[i]);
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		struct vouch_prober *prober = &probing->probers[i];
-
-		if (!wanted[i])
-			continue;
-		prober->context = context;
-		prober->pool = vouch__questions_pool();
-		prober->member = &config->members[i];
-		prober->is_brief = wanted[i] != VOUCH_PROBE_FULLY;
-		prober->taken = vouch__deadline_within(
-			deadline, timeout_of(config, wanted[i]));
-		prober->deadline =
-			context->engine->listens
-				? vouch__deadline_within(
-					  deadline, config->probe_timeout_ms)
-				: prober->taken;
-		prober->probe = &probing->probes[i];
-		prober->started =
-			vouch__thread_start(&prober->thread, probe_run, prober);
-	}
-}
-
-void vouch__probing_end(struct vouch_probing *probing,
-			struct vouch_error reasons[VOUCH_NODES_MAX])
-{
-	for (uint32_t i = 0; i < VOUCH_NODES_MAX; i++) {
-		struct vouch_prober *prober = &probing->probers[i];
-
-		if (!prober->started)
-			continue;
-		vouch__thread_join(prober->thread);
-		if (reasons)
-			reasons[i] = prober->error;
-		/* A missing response is reported elsewhere, but a malformed one
-		 * only here. */
-		vouch__log(prober->probe->condition == VOUCH_MALFORMED
-				   ? LOG_WARNING
-				   : LOG_DEBUG,
-			   "queried %s: %s", prober->member->name,
-			   prober->error.text[0] != '\0' ? prober->error.text
-							 : "responded");
-	}
-	vouch__questions_end(probing->context->engine);
-}
-
-int vouch__probing_answered(const struct vouch_probing *probing,
-			    uint32_t member)
-{
-	return probing->probers[member].started &&
-	       probing->probes[member].condition != VOUCH_ABSENT;
-}
-
-void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
-		      struct vouch_deadline deadline,
-		      struct vouch_probe *probes)
-{
-	vouch__probe_all_with_errors(context, wanted, deadline, probes, NULL);
-}
-
-void vouch__probe_all_with_errors(struct vouch_context *context,
-				  const uint8_t *wanted,
-				  struct vouch_deadline deadline,
-				  struct vouch_probe *probes,
-				  struct vouch_error reasons[VOUCH_NODES_MAX])
-{
-	struct vouch_probing *probing = malloc(sizeof(*probing));
-
-	if (!probing) { /* no query, so no response */
-		for (uint32_t i = 0; i < context->config->member_count; i++)
-			if (wanted[i])
-				memset(&probes[i], 0, sizeof(probes[i]));
-		return;
-	}
-	vouch__probing_start(probing, context, wanted, deadline);
-	vouch__probing_end(probing, reasons);
-	for (uint32_t i = 0; i < context->config->member_count; i++) {
-		if (wanted[i])
-			probes[i] = probing->probes[i];
-	}
-	free(probing);
 }

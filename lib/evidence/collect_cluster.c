@@ -17,9 +17,9 @@ void vouch__collect_view(struct vouch_collection *collection,
 	struct vouch_context *context = collection->context;
 
 	view->order = ++collection->order;
-	if (!context->cluster || context->cluster_ops->view_observe(
-					 context->cluster, collection->deadline,
-					 view, collection->error) != VOUCH_OK) {
+	if (!context->cluster ||
+	    VOUCH_MANAGER(context, view_observe, collection->deadline, view,
+			  collection->error) != VOUCH_OK) {
 		uint64_t order = view->order;
 
 		vouch__collection_missed(collection, "cluster state");
@@ -35,9 +35,8 @@ void vouch__collect_nodes(struct vouch_collection *collection)
 	uint32_t count = VOUCH_NODES_MAX;
 
 	if (!context->cluster ||
-	    context->cluster_ops->nodes_observe(
-		    context->cluster, collection->deadline, nodes, &count,
-		    collection->error) != VOUCH_OK) {
+	    VOUCH_MANAGER(context, nodes_observe, collection->deadline, nodes,
+			  &count, collection->error) != VOUCH_OK) {
 		vouch__collection_missed(collection, "list of cluster nodes");
 		return;
 	}
@@ -96,15 +95,14 @@ vouch__collect_fencing(struct vouch_collection *collection)
 	VOUCH_LOCAL(struct vouch_fencing_list, list);
 	struct vouch_context *context = collection->context;
 	struct vouch_fencing_history *history = &collection->evidence->fencing;
-	struct vouch_snapshot snapshot;
+	VOUCH_SNAPSHOT(snapshot);
 
 	context->watchdog = VOUCH_UNKNOWN;
 	memset(&context->devices, 0, sizeof(context->devices));
 	if (!context->cluster)
 		return VOUCH_OK;
-	if (context->cluster_ops->fencing_observe(
-		    context->cluster, collection->deadline, list,
-		    collection->error) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, fencing_observe, collection->deadline, list,
+			  collection->error) != VOUCH_OK)
 		return VOUCH_OK;
 	context->watchdog = list->watchdog;
 	context->devices = list->devices;
@@ -127,7 +125,6 @@ vouch__collect_fencing(struct vouch_collection *collection)
 	history->power =
 		vouch__devices_power(collection->config, &list->devices);
 	fencing_mark(collection, list, &snapshot, snapshot.epoch != 0);
-	vouch__snapshot_release(&snapshot);
 	return VOUCH_OK;
 }
 
@@ -165,16 +162,18 @@ static void doubts_add(struct vouch_collection *collection,
 			vouch__snapshot_power(collection->config, snapshot);
 }
 
-static void snapshots_borrow(struct vouch_collection *collection,
-			     const struct vouch_notes_told *published,
-			     const struct vouch_grant *last)
+void vouch__collect_peer_snapshots(struct vouch_collection *collection,
+				   const struct vouch_notes_told *published)
 {
 	VOUCH_LOCAL(struct vouch_fencing_list, list);
 	struct vouch_snapshot snapshots[VOUCH_NODES_MAX];
 	struct vouch_context *context = collection->context;
 	struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_grant *last = unobserved_grant(evidence);
 	uint32_t count = 0;
 
+	if (!last)
+		return;
 	for (uint32_t i = 0; i < collection->config->member_count; i++) {
 		struct vouch_snapshot *one = &snapshots[count];
 
@@ -189,9 +188,9 @@ static void snapshots_borrow(struct vouch_collection *collection,
 		else
 			vouch__snapshot_release(one);
 	}
-	if (count > 0 && context->cluster_ops->fencing_observe(
-				 context->cluster, collection->deadline, list,
-				 collection->error) == VOUCH_OK) {
+	if (count > 0 &&
+	    VOUCH_MANAGER(context, fencing_observe, collection->deadline, list,
+			  collection->error) == VOUCH_OK) {
 		evidence->fencing.snapshot_epoch = last->epoch;
 		evidence->fencing.snapshot_holder = last->holder;
 		fencing_mark(collection, list, snapshots, count);
@@ -200,15 +199,6 @@ static void snapshots_borrow(struct vouch_collection *collection,
 		doubts_add(collection, one);
 		vouch__snapshot_release(one);
 	}
-}
-
-void vouch__collect_peer_snapshots(struct vouch_collection *collection,
-				   const struct vouch_notes_told *published)
-{
-	const struct vouch_grant *last = unobserved_grant(collection->evidence);
-
-	if (last)
-		snapshots_borrow(collection, published, last);
 }
 
 enum vouch_error_code
@@ -223,9 +213,8 @@ vouch__collect_cluster_grants(struct vouch_collection *collection)
 		return VOUCH_OK;
 	/* When vouch cannot read the grants, that does not mean that there are
 	 * none: the collection ends. */
-	VOUCH_TRY(context->cluster_ops->grants_observe(
-		context->cluster, collection->deadline, grants, &count,
-		collection->error));
+	VOUCH_TRY(VOUCH_MANAGER(context, grants_observe, collection->deadline,
+				grants, &count, collection->error));
 	all = count;
 	count = vouch__collection_sift(collection, VOUCH_SOURCE_CLUSTER,
 				       collection->config->node, grants, all);
@@ -260,9 +249,9 @@ enum vouch_error_code vouch__collect_seal(struct vouch_collection *collection)
 	enum vouch_error_code code;
 
 	if (context->cluster)
-		code = context->cluster_ops->seal_observe(
-			context->cluster, collection->deadline, &from,
-			collection->error);
+		code = VOUCH_MANAGER(context, seal_observe,
+				     collection->deadline, &from,
+				     collection->error);
 	else
 		code = vouch__records_seal(context->journal, &from,
 					   collection->error);
@@ -300,9 +289,8 @@ void vouch__collect_published(struct vouch_collection *collection,
 
 	published->count = 0;
 	if (!context->cluster || !context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(context->cluster,
-						collection->deadline, published,
-						collection->error) == VOUCH_OK)
+	    VOUCH_MANAGER(context, notes_observe, collection->deadline,
+			  published, collection->error) == VOUCH_OK)
 		return;
 	vouch__collection_missed(collection,
 				 "node attributes of the other nodes");

@@ -64,7 +64,7 @@ vouch__collect_history(struct vouch_collection *collection,
 		       const struct vouch_notes_told *published)
 {
 	struct vouch_evidence *evidence = collection->evidence;
-	struct reading *reading = malloc(sizeof(*reading));
+	VOUCH_OWNED(struct reading, reading) = malloc(sizeof(*reading));
 	enum vouch_error_code code;
 
 	if (!reading)
@@ -87,7 +87,6 @@ vouch__collect_history(struct vouch_collection *collection,
 		(uint8_t)reading->granted.journal.unnamed;
 	if (published)
 		members_hear(collection, published, reading);
-	free(reading);
 	return code;
 }
 
@@ -211,8 +210,8 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 	struct vouch_node_witness *witness =
 		&evidence->witnesses
 			 .nodes[vouch__collection_node(evidence, name)];
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		testimony->grants, testimony->count, VOUCH_GRANTED_HAPPENED);
+	const struct vouch_cluster_grant *last =
+		VOUCH_LAST_GRANT(testimony, HAPPENED);
 
 	witness->journal = testimony->journal;
 	witness->uninterrupted = testimony->uninterrupted;
@@ -314,8 +313,7 @@ vouch__collect_testimony(struct vouch_collection *collection,
 	if (!context->cluster)
 		return VOUCH_OK;
 	if (context->cluster_ops->generation_seen)
-		context->cluster_ops->generation_seen(context->cluster,
-						      &generation);
+		VOUCH_MANAGER(context, generation_seen, &generation);
 	collection->evidence->witnesses.doubted = generation.doubted;
 	code = own_add(collection, testimony);
 	if (code == VOUCH_OK)

@@ -327,7 +327,7 @@ void vouch__collect_offer(struct vouch_collection *collection)
 
 enum vouch_error_code vouch__collect_site(struct vouch_collection *collection)
 {
-	struct vouch_site_standing *standing;
+	VOUCH_OWNED(struct vouch_site_standing, standing) = NULL;
 
 	if (!vouch__sites_may_be(collection->config))
 		return VOUCH_OK;
@@ -339,6 +339,5 @@ enum vouch_error_code vouch__collect_site(struct vouch_collection *collection)
 		vouch__collection_missed(collection, "state of this site");
 	vouch__site_facts_read(collection->config, standing,
 			       &collection->evidence->site);
-	free(standing);
 	return VOUCH_OK;
 }

@@ -43,9 +43,9 @@ static void periodic_collect(struct vouch_collection *collection)
 	const struct vouch_context *context = collection->context;
 	const struct vouch_config *config = collection->config;
 
-	if (context->cluster_ops->reports_observe(
-		    context->cluster, collection->deadline, VOUCH_POSITIONS,
-		    list, collection->error) != VOUCH_OK) {
+	if (VOUCH_MANAGER(context, reports_observe, collection->deadline,
+			  VOUCH_POSITIONS, list,
+			  collection->error) != VOUCH_OK) {
 		vouch__collection_say(collection, collection->error->text);
 		collection->notes_unread = 1;
 		return;

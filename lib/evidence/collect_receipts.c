@@ -24,8 +24,8 @@ enum vouch_error_code vouch__collect_receipt_nodes(
 	const struct vouch_config *config = context->config;
 	uint32_t count = VOUCH_NODES_MAX;
 
-	VOUCH_TRY(context->cluster_ops->nodes_observe(
-		context->cluster, deadline, nodes, &count, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, nodes_observe, deadline, nodes, &count,
+				error));
 	reading->facts.count = config->member_count;
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		struct vouch_receipt *receipt = &reading->facts.nodes[i];
@@ -50,10 +50,9 @@ void vouch__collect_receipt_cib(struct vouch_context *context, uint32_t member,
 				struct vouch_deadline deadline,
 				struct vouch_receipts *receipts)
 {
-	if (context->cluster_ops->copy_confirm(
-		    context->cluster, deadline,
-		    context->config->members[member].name,
-		    VOUCH_IGNORED) == VOUCH_OK)
+	if (VOUCH_MANAGER(context, copy_confirm, deadline,
+			  context->config->members[member].name,
+			  VOUCH_IGNORED) == VOUCH_OK)
 		receipts->nodes[member].in_cib = VOUCH_YES;
 }
 
@@ -69,8 +68,8 @@ vouch__collect_receipt_disks(struct vouch_context *context,
 	const struct vouch_config *config = context->config;
 	uint64_t silent;
 
-	VOUCH_TRY(context->cluster_ops->notes_observe(
-		context->cluster, deadline, attributes, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, notes_observe, deadline, attributes,
+				error));
 	silent = vouch__silent_members(context, attributes, deadline);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (is_self(config, i))
@@ -98,8 +97,7 @@ vouch__collect_receipt_assertions(struct vouch_context *context, uint64_t epoch,
 	const struct vouch_config *config = context->config;
 	struct vouch_view view = { 0 };
 
-	VOUCH_TRY(context->cluster_ops->view_observe(context->cluster, deadline,
-						     &view, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, view_observe, deadline, &view, error));
 	VOUCH_TRY(vouch__words_observe(context, deadline, overrides, error));
 	VOUCH_EACH (override, overrides->words, overrides->count) {
 		const struct vouch_member *member =

@@ -16,11 +16,10 @@ static int reports_collect(const struct vouch_collection *collection,
 	int is_any = 0;
 
 	if (!context->cluster || config->member_count <= 2 ||
-	    context->cluster_ops->disconnections_observe(
-		    context->cluster,
-		    vouch__deadline_within(collection->deadline,
-					   config->probe_timeout_ms),
-		    list, VOUCH_IGNORED) != VOUCH_OK)
+	    VOUCH_MANAGER(context, disconnections_observe,
+			  vouch__deadline_within(collection->deadline,
+						 config->probe_timeout_ms),
+			  list, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	VOUCH_EACH (report, list->by, list->count) {
 		const struct vouch_member *member =
@@ -57,9 +56,8 @@ static int expects_no_notification(const struct vouch_collection *collection)
 		return 0;
 	if (vouch__state_is_there(config, VOUCH_FILE_REFUSAL) != VOUCH_NO)
 		return 1;
-	if (context->cluster_ops->resource_observe(context->cluster,
-						   collection->deadline, state,
-						   VOUCH_IGNORED) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, resource_observe, collection->deadline,
+			  state, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	VOUCH_EACH (node, state->nodes, state->count)
 		if (node->maintenance == VOUCH_YES)

@@ -13,8 +13,6 @@
 #include "common/timelines.h"
 #include "evidence/collect.h"
 
-struct vouch_assertion_text;
-
 /* The evidence has room for as many grants of the cluster, as many of the
  * journal, and one of the WAL. The kernel must see every grant down to one that
  * happened (P6-A1), but for those that a later one passes over as void: so this
@@ -235,7 +233,7 @@ void vouch__collect_overrides(struct vouch_collection *collection);
 
 /* --- collect_answers.c: what the members' servers answer ------------------ */
 
-/* Begins to ask those that the cluster has lost; vouch__probing_end(lost) waits
+/* Begins to ask those that the cluster has lost; probing_end(lost) waits
  * for them. */
 void vouch__collect_lost_begin(struct vouch_collection *collection,
 			       struct vouch_probing *lost);

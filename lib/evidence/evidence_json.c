@@ -192,7 +192,7 @@ vouch__evidence_encode(const struct vouch_evidence *evidence, char **text,
 {
 	const char *wrong = object_unreadable(&vouch__evidence_shape,
 					      (const char *)evidence);
-	struct vouch_evidence *as_read;
+	VOUCH_OWNED(struct vouch_evidence, as_read) = NULL;
 	struct json_object *json;
 
 	*text = NULL;
@@ -203,6 +203,5 @@ vouch__evidence_encode(const struct vouch_evidence *evidence, char **text,
 					wrong);
 	VOUCH_TRY(vouch__records_as_read(evidence, &as_read, error));
 	json = tree_make(as_read ? as_read : evidence);
-	free(as_read);
 	return vouch__document_write(json, "evidence", text, length, error);
 }

@@ -44,12 +44,9 @@ static void finding_write(FILE *out, struct json_object *finding)
 static void remedy_write(FILE *out, struct json_object *remedy, size_t nth)
 {
 	(void)fputs(nth == 0 ? "  - " : "  - or: ", out);
-	for (size_t i = 0; i < json_object_array_length(remedy); i++) {
-		const char *text = json_object_get_string(
-			json_object_array_get_idx(remedy, i));
-
-		vouch__text_show(out, i ? "; and " : "", text ? text : "", "");
-	}
+	for (size_t i = 0; i < json_object_array_length(remedy); i++)
+		vouch__text_show(out, i ? "; and " : "",
+				 vouch__json_text_at(remedy, i), "");
 	(void)fputs("\n", out);
 }
 
@@ -75,8 +72,7 @@ static void remedies_write(FILE *out, struct json_object *json,
 
 	(void)fputs("\nWhat a permit requires:\n", out);
 	for (size_t i = 0; i < count; i++) {
-		struct json_object *remedy =
-			json_object_array_get_idx(remedies, i);
+		struct json_object *remedy = vouch__json_at(remedies, i);
 
 		if (json_object_is_type(remedy, json_type_array))
 			remedy_write(out, remedy, i);
@@ -152,12 +148,8 @@ enum vouch_error_code vouch_explain(const char *verdict, size_t length,
 
 char *vouch_rules_text(void)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	VOUCH_EACH (rule, vouch__rules, vouch__rule_count) {
 		(void)fprintf(out, "%3d  %-6s  %-8s  %-22s  %s\n", rule->id,
 			      rule->invariant,

@@ -19,8 +19,7 @@ static void sentences_write(FILE *out, struct json_object *list,
 			    const char *before, int has_title)
 {
 	for (size_t i = 0; i < vouch__json_length(list); i++) {
-		struct json_object *sentence =
-			json_object_array_get_idx(list, i);
+		struct json_object *sentence = vouch__json_at(list, i);
 		int first = i == 0 && has_title;
 
 		element(out, first ? "<h1>" : "<p>", before, "");
@@ -42,12 +41,9 @@ static void part_write(FILE *out, struct json_object *part, int has_title)
 
 static void summary_write(FILE *out, struct json_object *summary)
 {
-	struct json_object *loss;
-
 	part_write(out, summary, 1);
 	sentences_write(out, vouch__json_array(summary, "also"), "Also: ", 0);
-	if (json_object_object_get_ex(summary, "loss", &loss))
-		part_write(out, loss, 0);
+	part_write(out, json_object_object_get(summary, "loss"), 0);
 }
 
 /* --- Who was granted which epoch, drawn and as a table. --- */
@@ -283,12 +279,9 @@ static void remedy_write(FILE *out, struct json_object *remedy)
 {
 	size_t count = vouch__json_length(remedy);
 
-	for (size_t i = 0; i < count; i++) {
-		const char *text = json_object_get_string(
-			json_object_array_get_idx(remedy, i));
-
-		element(out, i == 0 ? "<li>" : "; and ", text ? text : "", "");
-	}
+	for (size_t i = 0; i < count; i++)
+		element(out, i == 0 ? "<li>" : "; and ",
+			vouch__json_text_at(remedy, i), "");
 	(void)fputs(count > 0 ? "</li>\n" : "", out);
 }
 

@@ -442,10 +442,10 @@ static void request_read(struct vouch_story *story)
 /* The newest record wins, because an earlier one may report an error. */
 static void recovery_read(struct vouch_story *story, struct json_object *record)
 {
-	struct json_object *account;
+	struct json_object *account =
+		json_object_object_get(record, "recovery");
 
-	if (!json_object_object_get_ex(record, "recovery", &account) ||
-	    !json_object_is_type(account, json_type_object))
+	if (!json_object_is_type(account, json_type_object))
 		return;
 	json_object_put(story->recovery);
 	story->recovery = json_object_get(account);

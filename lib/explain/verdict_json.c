@@ -232,17 +232,13 @@ static enum vouch_error_code
 remedies_search(const struct vouch_evidence *evidence,
 		struct vouch_remedies *remedies, struct vouch_error *error)
 {
-	struct vouch_evidence *changed = malloc(sizeof(*changed));
-	struct vouch_verdict *verdict = malloc(sizeof(*verdict));
-	enum vouch_error_code code = VOUCH_OK;
+	VOUCH_OWNED(struct vouch_evidence, changed) = malloc(sizeof(*changed));
+	VOUCH_OWNED(struct vouch_verdict, verdict) = malloc(sizeof(*verdict));
 
-	if (changed && verdict)
-		vouch__remedies_find(evidence, changed, verdict, remedies);
-	else
-		code = VOUCH_NO_MEMORY(error);
-	free(changed);
-	free(verdict);
-	return code;
+	if (!changed || !verdict)
+		return VOUCH_NO_MEMORY(error);
+	vouch__remedies_find(evidence, changed, verdict, remedies);
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code proof_fill(const char *text, size_t length,
@@ -289,13 +285,10 @@ enum vouch_decision vouch__proof_make(const char *evidence, size_t length,
 enum vouch_decision vouch_decide(const char *evidence, size_t length,
 				 char **verdict, struct vouch_error *error)
 {
-	struct vouch_proof *proof;
-	enum vouch_decision decision;
+	VOUCH_OWNED(struct vouch_proof, proof) = NULL;
 
 	*verdict = NULL;
-	decision = vouch__proof_make(evidence, length, &proof, verdict, error);
-	free(proof);
-	return decision;
+	return vouch__proof_make(evidence, length, &proof, verdict, error);
 }
 
 void vouch_text_free(char *text)

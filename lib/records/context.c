@@ -20,8 +20,8 @@ static void cluster_open(struct vouch_context *context,
 	    context->cluster_ops->open(context->config, deadline,
 				       &context->cluster, &error) != VOUCH_OK)
 		context->cluster = NULL;
-	if (!context->cluster && context->progress)
-		context->progress(error.text);
+	if (!context->cluster)
+		vouch__standby_report(context, error.text);
 }
 
 enum vouch_error_code vouch__context_open(struct vouch_context *context,
@@ -58,10 +58,9 @@ enum vouch_error_code vouch__context_open(struct vouch_context *context,
 
 enum vouch_error_code
 vouch__context_open_cluster(struct vouch_context *context,
-			    struct vouch_deadline deadline,
-			    struct vouch_error *error)
+			    struct vouch_deadline deadline)
 {
-	VOUCH_TRY(vouch__privilege_lower(context->config, error));
+	VOUCH_TRY(vouch__privilege_lower(context->config, VOUCH_IGNORED));
 	if (context->cluster_ops)
 		cluster_open(context, deadline);
 	return VOUCH_OK;
@@ -100,6 +99,18 @@ void vouch__context_look_again(struct vouch_context *context,
 		context->cluster_ops->look_again(context->cluster, deadline);
 }
 
+int vouch__notes_read(const struct vouch_context *context,
+		      struct vouch_deadline deadline,
+		      struct vouch_notes_told *notes)
+{
+	if (context->cluster_ops->notes_observe &&
+	    VOUCH_MANAGER(context, notes_observe, deadline, notes,
+			  VOUCH_IGNORED) == VOUCH_OK)
+		return 1;
+	notes->count = 0;
+	return 0;
+}
+
 void vouch__context_look_end(struct vouch_context *context)
 {
 	if (context->cluster && context->cluster_ops->look_end)
@@ -122,11 +133,10 @@ enum vouch_error_code vouch__named_load(struct vouch_context *context,
 	if (!context->cluster_ops || !context->cluster_ops->named_observe)
 		return VOUCH_OK;
 	if (!context->cluster)
-		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"there is no connection to Pacemaker");
-	VOUCH_TRY(context->cluster_ops->named_observe(
-		context->cluster, vouch__deadline_in(READ_MS), name, text,
-		error));
+		return VOUCH_NO_CLUSTER(error);
+	VOUCH_TRY(VOUCH_MANAGER(context, named_observe,
+				vouch__deadline_in(READ_MS), name, text,
+				error));
 	if (text[0] == '\0' ||
 	    vouch__shape_parse(shape, text, record, error) == VOUCH_OK)
 		return VOUCH_OK;
@@ -147,9 +157,7 @@ enum vouch_error_code vouch__named_store(struct vouch_context *context,
 		VOUCH_TRY(vouch__shape_write(shape, record, text, sizeof(text),
 					     error));
 	if (!context->cluster)
-		return vouch__error_set(error, VOUCH_E_CLUSTER,
-					"there is no connection to Pacemaker");
-	return context->cluster_ops->named_set(
-		context->cluster, vouch__deadline_in(WRITE_MS), name,
-		record ? text : NULL, error);
+		return VOUCH_NO_CLUSTER(error);
+	return VOUCH_MANAGER(context, named_set, vouch__deadline_in(WRITE_MS),
+			     name, record ? text : NULL, error);
 }

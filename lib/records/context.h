@@ -55,6 +55,21 @@ struct vouch_context {
 	struct vouch_cluster_grant reviewed;
 };
 
+/* Calls an operation of the cluster manager on the context's connection. */
+#define VOUCH_MANAGER(context, operation, ...)                                 \
+	(context)->cluster_ops->operation((context)->cluster, __VA_ARGS__)
+#define VOUCH_NO_CLUSTER(error)                                                \
+	vouch__error_set(error, VOUCH_E_CLUSTER,                               \
+			 "there is no connection to Pacemaker")
+
+/* Passes a text to `progress`, on a standby and on any other node. */
+static inline void vouch__standby_report(const struct vouch_context *context,
+					 const char *text)
+{
+	if (context->progress)
+		context->progress(text);
+}
+
 /* Opens the engine, the journal (writable or for reading) and, where the
  * configuration names a cluster manager, the connection to it. A cluster that
  * does not answer is not an error here: it will be missing in the evidence.
@@ -67,8 +82,7 @@ vouch__context_open(struct vouch_context *context,
  * cluster manager, if there is one. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__context_open_cluster(struct vouch_context *context,
-			    struct vouch_deadline deadline,
-			    struct vouch_error *error);
+			    struct vouch_deadline deadline);
 void vouch__context_close(struct vouch_context *context);
 /* Declares a context that is closed at the end of the block. */
 #define VOUCH_OWNED_CONTEXT(name)                                              \
@@ -85,6 +99,10 @@ void vouch__context_prefetch(struct vouch_context *context,
 void vouch__context_look_again(struct vouch_context *context,
 			       struct vouch_deadline deadline);
 void vouch__context_look_end(struct vouch_context *context);
+/* Reads the nodes' attributes. After an error, it returns false and none. */
+int vouch__notes_read(const struct vouch_context *context,
+		      struct vouch_deadline deadline,
+		      struct vouch_notes_told *notes);
 
 /* --- named records in the CIB --------------------------------------------- */
 

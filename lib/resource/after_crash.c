@@ -52,8 +52,7 @@ static int last_promotion(const struct agent *agent,
 				VOUCH_IGNORED) != VOUCH_OK ||
 	    granted->cluster != VOUCH_OK)
 		return 0;
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	if (!last || last->outcome != VOUCH_GRANT_DONE)
 		return 0;
 	*grant = *last;
@@ -62,8 +61,7 @@ static int last_promotion(const struct agent *agent,
 
 static int is_standby_of(const struct vouch_probe *probe, uint64_t epoch)
 {
-	return probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_YES && probe->epoch == epoch &&
+	return vouch__probe_is_standby(probe) && probe->epoch == epoch &&
 	       probe->incarnation[0] != '\0';
 }
 
@@ -295,8 +293,8 @@ int agent_return_prepare(struct agent *agent, const struct vouch_member *member)
 		return 0;
 	vouch__holder_settle(&context, agent->deadline);
 	vouch__follow_watchdog(&context, agent->deadline);
-	vouch__peer_positions_tell_objection(&context, probes, member,
-					     agent->deadline);
+	vouch__peer_positions_tell_objections(&context, probes, member,
+					      agent->deadline);
 	vouch__candidate_foresee(&context, member, agent->deadline);
 	return prepared_note(agent, member->name);
 }
@@ -315,9 +313,8 @@ static int do_standbys_stay(const struct agent *agent,
 	int stickiness = 0;
 
 	return context->cluster && context->cluster_ops->stickiness_observe &&
-	       context->cluster_ops->stickiness_observe(
-		       context->cluster, agent->deadline, &stickiness,
-		       VOUCH_IGNORED) == VOUCH_OK &&
+	       VOUCH_MANAGER(context, stickiness_observe, agent->deadline,
+			     &stickiness, VOUCH_IGNORED) == VOUCH_OK &&
 	       stickiness >= VOUCH_STICKINESS;
 }
 

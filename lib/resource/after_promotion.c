@@ -32,8 +32,7 @@ static uint8_t furthest_other(const struct vouch_evidence *evidence)
 		const struct vouch_probe *probe = &evidence->nodes[i].probe;
 
 		if (i != evidence->request.candidate &&
-		    probe->condition == VOUCH_PRESENT &&
-		    probe->in_recovery == VOUCH_YES &&
+		    vouch__probe_is_standby(probe) &&
 		    (best == VOUCH_NO_NODE ||
 		     vouch__is_further(probe, &evidence->nodes[best].probe)))
 			best = (uint8_t)i;
@@ -183,9 +182,9 @@ static int is_at_work(struct vouch_context *context)
 	uint32_t count = VOUCH_NODES_MAX;
 	int busy = 0;
 
-	if (context->cluster_ops->nodes_observe(
-		    context->cluster, vouch__deadline_in(PUBLISH_MS), nodes,
-		    &count, VOUCH_IGNORED) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, nodes_observe,
+			  vouch__deadline_in(PUBLISH_MS), nodes, &count,
+			  VOUCH_IGNORED) != VOUCH_OK)
 		return 1;
 	for (uint32_t i = 0; i < count; i++)
 		busy |= nodes[i].online == VOUCH_YES &&
@@ -213,9 +212,8 @@ static void ban_record(struct vouch_context *context, struct agent *agent)
 	struct vouch_error error = { 0 };
 
 	if (vouch__marker_read(context->config, &marker, &error) != VOUCH_OK ||
-	    context->cluster_ops->resource_observe(context->cluster,
-						   agent->deadline, resource,
-						   &error) != VOUCH_OK)
+	    VOUCH_MANAGER(context, resource_observe, agent->deadline, resource,
+			  &error) != VOUCH_OK)
 		return;
 	vouch__happening_begin(&event);
 	event.end = VOUCH_END_SUCCEEDED;

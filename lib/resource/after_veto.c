@@ -44,8 +44,8 @@ static int device_describe(struct vouch_context *context, struct agent *agent,
 	int length;
 
 	if (!context->cluster ||
-	    !AGENT_WARN(context->cluster_ops->setup_observe(
-		    context->cluster, agent->deadline, &setup, &warning)))
+	    !AGENT_WARN(VOUCH_MANAGER(context, setup_observe, agent->deadline,
+				      &setup, &warning)))
 		return 0;
 	doubt = vouch__fence_doubt_next(&agent->config, &setup.devices, &at);
 	if (!doubt)

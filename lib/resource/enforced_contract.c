@@ -377,8 +377,7 @@ static void promoted_disown(struct agent *agent, struct vouch_context *context,
 					    agent_within(agent, DISOWN_MS),
 					    granted, &warning)))
 		return;
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	if (!last || last->outcome != VOUCH_GRANT_DONE ||
 	    strcmp(last->holder, agent->config.node) != 0)
 		return;

@@ -30,10 +30,10 @@ enum ocf_exitcode agent_code(const struct vouch_error *error)
 
 int agent_removed_member_add(struct vouch_config *config, const char *action)
 {
-	return config->is_unlisted && strcmp(action, "start") != 0 &&
-	       strcmp(action, "promote") != 0 &&
-	       strcmp(action, "reload-agent") != 0 &&
-	       strcmp(action, "validate-all") != 0 &&
+	return config->is_unlisted &&
+	       !vouch__is_one_of(action,
+				 VOUCH_LIST("start", "promote", "reload-agent",
+					    "validate-all")) &&
 	       vouch__members_add_self(config);
 }
 

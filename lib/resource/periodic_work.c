@@ -92,7 +92,7 @@ int agent_note_others(struct agent *agent)
 	agent_others_ask(agent, agent->deadline, probes);
 	collations_note(agent, probes);
 	vouch__questions_end(agent->engine);
-	if (vouch__peer_positions_raise(&agent->config, probes, &error) ==
+	if (vouch__peer_positions_raise(&agent->config, probes, NULL, &error) ==
 	    VOUCH_OK) {
 		AGENT_WARN(positions_share(agent, &warning));
 		return 1;
@@ -170,7 +170,8 @@ void agent_positions_record(struct agent_run *run)
 void agent_renewal_request(struct agent_run *run)
 {
 	if (vouch__snapshot_is_due(run->config) &&
-	    AGENT_WARN(vouch__snapshot_asked(run->config, &warning)))
+	    AGENT_WARN(vouch__state_note_since(run->config, VOUCH_FILE_ASKED,
+					       &warning)))
 		agent_job_request(AGENT_JOB_RENEW);
 }
 

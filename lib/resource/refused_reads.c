@@ -152,7 +152,8 @@ void step_reads_begin(struct agent_run *run)
 
 	if (vouch__state_remove(run->config, VOUCH_FILE_ALONE, &error) ==
 		    VOUCH_OK &&
-	    vouch__divergence_remove(run->config, &error) == VOUCH_OK &&
+	    vouch__state_forget(run->config, VOUCH_FILE_DIVERGED, &error) ==
+		    VOUCH_OK &&
 	    server_restart(run->agent, 0, &error) == VOUCH_OK)
 		return;
 	agent_reason("could not restart this standby: %s (P6-S3)", error.text);

@@ -144,7 +144,8 @@ static enum vouch_error_code replay_leave(struct agent *agent,
 	if (local.state != VOUCH_RUN_STARTING && !local.awaits_hot_standby)
 		return error->code;
 	agent->comes_back = 0;
-	code = vouch__long_replay_write(&agent->config, error);
+	code = vouch__state_note_since(&agent->config, VOUCH_FILE_AWAITED,
+				       error);
 	vouch__long_replay_text(&agent->config, text);
 	agent_reason("%s", text);
 	return code;
@@ -159,7 +160,7 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 	struct vouch_start start = { .is_orphan = agent_is_embedded() };
 	enum vouch_error_code code;
 
-	code = vouch__long_replay_remove(&agent->config, error);
+	code = vouch__state_forget(&agent->config, VOUCH_FILE_AWAITED, error);
 	if (code == VOUCH_OK)
 		code = vouch__state_forget(&agent->config, VOUCH_FILE_STUCK,
 					   error);
@@ -188,7 +189,8 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 	}
 	/* A monitor completes the start when the standby has opened. */
 	if (code == VOUCH_OK && agent->engine->is_starting(&agent->config))
-		return vouch__long_replay_write(&agent->config, error);
+		return vouch__state_note_since(&agent->config,
+					       VOUCH_FILE_AWAITED, error);
 	return code == VOUCH_E_TIMEOUT ? replay_leave(agent, error) : code;
 }
 

@@ -11,7 +11,6 @@
  * only this node, while "not configured" would stop the resource everywhere.
  */
 #include "resource/agent.h"
-#include "resource/monitor_result.h"
 #include "resource/parameters.h"
 #include "authority/members.h"
 #include "common/program.h"
@@ -54,11 +53,11 @@ static int is_kept(const struct vouch_config *config)
 
 static void keep(const char *name, const char *text, mode_t mode)
 {
-	char path[VOUCH_PATH_SIZE], *before = agent_started_text(name);
-	const int is_same = before && strcmp(before, text) == 0;
+	VOUCH_OWNED_TEXT(before) = agent_started_text(name);
+	char path[VOUCH_PATH_SIZE];
 
-	free(before);
-	if (is_same) /* this is usual, and clients may be waiting */
+	/* This is usual, and clients may be waiting. */
+	if (before && strcmp(before, text) == 0)
 		return;
 	(void)vouch__folder_make(VOUCH_STATEDIR, 0755);
 	if (agent_started_path(name, path, NULL) != VOUCH_OK ||
@@ -93,10 +92,9 @@ const char *agent_started_key(const char *variable)
 
 	return !vouch__starts_with(variable, PREFIX) || !value ||
 			       value[1] == '\0' ||
-			       vouch__starts_with(key, "CRM_") ||
-			       vouch__starts_with(key, "crm_") ||
-			       vouch__starts_with(key, "trace_") ||
-			       vouch__starts_with(key, "OCF_")
+			       vouch__starts_with_any(
+				       key, VOUCH_LIST("CRM_", "crm_", "trace_",
+						       "OCF_"))
 		       ? NULL
 		       : key;
 }
@@ -114,7 +112,7 @@ static void line_write(FILE *out, const char *key)
  * out. */
 void agent_started_note(const struct vouch_config *config, const char *problem)
 {
-	char *text = NULL;
+	VOUCH_OWNED_TEXT(text) = NULL;
 	size_t size;
 	FILE *out = is_kept(config) ? open_memstream(&text, &size) : NULL;
 
@@ -128,7 +126,6 @@ void agent_started_note(const struct vouch_config *config, const char *problem)
 		(void)fprintf(out, VOUCH_COPY_PROBLEM "%s", problem);
 	if (fclose(out) == 0)
 		keep(config->name, text, 0644);
-	free(text);
 }
 
 char *agent_started_text(const char *name)
@@ -169,10 +166,9 @@ int agent_started_is_same(const char *text)
 
 	for (char **at = environ; *at; at++) {
 		const char *key = agent_started_key(*at);
-		char *line = NULL;
+		VOUCH_OWNED_TEXT(line) = NULL;
 		size_t size;
 		FILE *out = key ? open_memstream(&line, &size) : NULL;
-		int is_there;
 
 		if (!key)
 			continue;
@@ -180,9 +176,7 @@ int agent_started_is_same(const char *text)
 			return 0;
 		(void)fputc('\n', out);
 		line_write(out, key);
-		is_there = fclose(out) == 0 && strstr(text, line) != NULL;
-		free(line);
-		if (!is_there)
+		if (fclose(out) != 0 || !strstr(text, line))
 			return 0;
 		count++;
 	}

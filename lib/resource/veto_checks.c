@@ -137,8 +137,8 @@ int veto_was_promoted(struct vouch_context *context, struct agent *agent,
 void veto_failure_forget(struct vouch_context *context, struct agent *agent,
 			 const char *node)
 {
-	AGENT_WARN(context->cluster_ops->refusal_forget(
-		context->cluster, agent->deadline, node, &warning));
+	AGENT_WARN(VOUCH_MANAGER(context, refusal_forget, agent->deadline, node,
+				 &warning));
 }
 
 static int is_writable(const struct agent *agent, const char *node)

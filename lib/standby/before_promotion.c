@@ -99,8 +99,8 @@ void vouch__candidate_foresee(struct vouch_context *context,
 	/* If the fencing history cannot be read, nothing is recorded, and the
 	 * earlier record ends. */
 	if (context->cluster &&
-	    context->cluster_ops->fencing_observe(
-		    context->cluster, deadline, history, &error) != VOUCH_OK) {
+	    VOUCH_MANAGER(context, fencing_observe, deadline, history,
+			  &error) != VOUCH_OK) {
 		vouch__standby_report(context, error.text);
 		memset(history, 0, sizeof(*history));
 	}
@@ -122,8 +122,7 @@ static int is_newest(struct vouch_context *context,
 		    VOUCH_OK ||
 	    granted->cluster != VOUCH_OK)
 		return 0;
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	return last && last->epoch == seal->epoch &&
 	       strcmp(last->holder, seal->node) == 0 &&
 	       strcmp(last->incarnation, seal->incarnation) == 0;
@@ -147,9 +146,8 @@ int vouch__is_handed_over(struct vouch_context *context,
 	struct vouch_cluster_seal seal = { 0 };
 
 	return context->cluster &&
-	       context->cluster_ops->seal_observe(context->cluster, deadline,
-						  &seal,
-						  VOUCH_IGNORED) == VOUCH_OK &&
+	       VOUCH_MANAGER(context, seal_observe, deadline, &seal,
+			     VOUCH_IGNORED) == VOUCH_OK &&
 	       seal.unbroken == VOUCH_YES &&
 	       is_newest(context, deadline, &seal) && is_here(context, &seal);
 }

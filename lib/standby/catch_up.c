@@ -5,7 +5,6 @@
  * meanwhile, and the kernel judges it afterwards from new evidence.
  */
 #include "explain/story.h"
-#include "kernel/decide.h"
 #include "kernel/proof/proof_history.h"
 #include "kernel/scratch.h"
 #include "standby/disconnect.h"

@@ -62,8 +62,7 @@ static int is_verified(struct vouch_context *context,
 		    VOUCH_OK ||
 	    (context->cluster_ops && granted->cluster != VOUCH_OK))
 		return 0;
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	return !last || primary->epoch > last->epoch ||
 	       (primary->epoch == last->epoch &&
 		(vouch__grant_is_ceded(last) ||
@@ -87,7 +86,7 @@ static enum vouch_error_code files_rebuild(const struct vouch_config *config,
 	if (vouch__state_is_damaged(config, VOUCH_FILE_MARK) &&
 	    vouch__has_caught_up(&probes[self], primary))
 		VOUCH_TRY(vouch__state_remove(config, VOUCH_FILE_MARK, error));
-	return vouch__peer_positions_rebuild(config, probes, primary, error);
+	return vouch__peer_positions_raise(config, probes, primary, error);
 }
 
 /* The second round shows who has reached the primary's position of the first
@@ -122,5 +121,5 @@ void vouch__records_rebuild(struct vouch_context *context,
 		    VOUCH_OK)
 			vouch__standby_report(context, error.text);
 	}
-	vouch__peer_positions_tell_objections(context, probes, deadline);
+	vouch__peer_positions_tell_objections(context, probes, NULL, deadline);
 }

@@ -109,22 +109,17 @@ static struct vouch_cluster_grant last_find(struct vouch_context *context,
 {
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
-	const uint64_t newest = vouch__granted_epoch(
-		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
+	const uint64_t newest = VOUCH_LAST_EPOCH(granted, AT_ALL);
 	const struct vouch_cluster_grant *known;
 	struct vouch_cluster_grant last = { 0 };
 
 	if (context->config->member_count <= 2 ||
-	    !context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(context->cluster, deadline,
-						attributes,
-						VOUCH_IGNORED) != VOUCH_OK)
+	    !vouch__notes_read(context, deadline, attributes))
 		attributes->count = 0;
 	VOUCH_EACH (grant, granted->grants, granted->count)
 		if (!is_standing(attributes, grant))
 			grant->outcome = VOUCH_GRANT_VOID;
-	known = vouch__granted_last(granted->grants, granted->count,
-				    VOUCH_GRANTED_STANDING);
+	known = VOUCH_LAST_GRANT(granted, STANDING);
 	if (!known || vouch__grant_is_ceded(known))
 		return last;
 	last = *known;
@@ -171,19 +166,15 @@ int vouch__disconnection_review(struct vouch_context *context,
 /* Returns the last grant in this node's journal, or zeros. */
 static struct vouch_cluster_grant journal_last(struct vouch_context *context)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	const struct vouch_cluster_grant *last = NULL;
+	struct vouch_cluster_grant last = { 0 };
 	VOUCH_OWNED_JOURNAL(opened) = NULL;
-	uint32_t count = VOUCH_GRANTS_MAX;
 
-	if ((context->journal ||
-	     vouch__journal_open(context->config, 0, &opened, VOUCH_IGNORED) ==
-		     VOUCH_OK) &&
-	    vouch__records_grants(opened ? opened : context->journal, grants,
-				  &count, VOUCH_IGNORED) == VOUCH_OK)
-		last = vouch__granted_last(grants, count,
-					   VOUCH_GRANTED_STANDING);
-	return last ? *last : (struct vouch_cluster_grant){ 0 };
+	if (context->journal || vouch__journal_open(context->config, 0, &opened,
+						    VOUCH_IGNORED) == VOUCH_OK)
+		(void)vouch__records_standing(opened ? opened
+						     : context->journal,
+					      &last, VOUCH_IGNORED);
+	return last;
 }
 
 void vouch__candidate_disconnect(struct vouch_context *context,

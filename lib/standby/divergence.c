@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "standby/divergence.h"
 
-#include "common/json.h"
 #include "explain/story.h"
 #include "records/authority/incarnation.h"
 #include "storage/state_file.h"
@@ -50,21 +49,11 @@ vouch__divergence_write(const struct vouch_config *config,
 			struct vouch_error *error)
 {
 	struct proof proof = { .parted = *parted };
-	enum vouch_error_code code =
-		vouch__incarnation_read(config, proof.incarnation, error);
 
+	VOUCH_TRY(vouch__incarnation_read(config, proof.incarnation, error));
 	vouch__clock_utc(proof.parted.since);
-	return code == VOUCH_OK
-		       ? vouch__state_store(config, VOUCH_FILE_DIVERGED, &shape,
-					    &proof, error)
-		       : code;
-}
-
-enum vouch_error_code
-vouch__divergence_remove(const struct vouch_config *config,
-			 struct vouch_error *error)
-{
-	return vouch__state_forget(config, VOUCH_FILE_DIVERGED, error);
+	return vouch__state_store(config, VOUCH_FILE_DIVERGED, &shape, &proof,
+				  error);
 }
 
 void vouch__divergence_text(const struct vouch_divergence *parted,

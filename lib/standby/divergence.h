@@ -35,10 +35,6 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__divergence_write(const struct vouch_config *config,
 			const struct vouch_divergence *parted,
 			struct vouch_error *error);
-/* Success, too, where there is none. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__divergence_remove(const struct vouch_config *config,
-			 struct vouch_error *error);
 
 /* For `crm_mon`, which shows about 120 characters: the command comes first. */
 void vouch__divergence_text(const struct vouch_divergence *parted,

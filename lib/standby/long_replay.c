@@ -14,20 +14,6 @@ int vouch__is_replaying_long(const struct vouch_config *config)
 	return vouch__state_is_there(config, VOUCH_FILE_AWAITED) == VOUCH_YES;
 }
 
-enum vouch_error_code
-vouch__long_replay_write(const struct vouch_config *config,
-			 struct vouch_error *error)
-{
-	return vouch__state_note_since(config, VOUCH_FILE_AWAITED, error);
-}
-
-enum vouch_error_code
-vouch__long_replay_remove(const struct vouch_config *config,
-			  struct vouch_error *error)
-{
-	return vouch__state_forget(config, VOUCH_FILE_AWAITED, error);
-}
-
 int vouch__replay_left(const struct vouch_config *config,
 		       struct vouch_replay_left *left)
 {

@@ -34,8 +34,7 @@ static uint64_t last_epoch(struct vouch_context *context, int is_receiving,
 	if (vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) !=
 	    VOUCH_OK)
 		return 0;
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	if (!last || vouch__grant_is_ceded(last))
 		return 0;
 	if (is_receiving &&
@@ -70,9 +69,7 @@ static int is_published(struct vouch_context *context,
 	struct vouch_file_report report;
 
 	if (!context->engine->is_reported(context->config) ||
-	    context->cluster_ops->notes_observe(context->cluster, deadline,
-						attributes,
-						VOUCH_IGNORED) != VOUCH_OK)
+	    !vouch__notes_read(context, deadline, attributes))
 		return 0;
 	vouch__file_report_find(attributes, context->config->node, &report);
 	return report.granted == granted && report.end_lsn == own->received_lsn;
@@ -135,10 +132,7 @@ void vouch__reports_add(struct vouch_context *context,
 	struct vouch_file_report report;
 
 	if (!self || !context->cluster ||
-	    !context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(context->cluster, deadline,
-						attributes,
-						VOUCH_IGNORED) != VOUCH_OK)
+	    !vouch__notes_read(context, deadline, attributes))
 		return;
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		vouch__file_report_find(attributes, config->members[i].name,

@@ -89,8 +89,7 @@ static int testimony_repeat(struct vouch_context *context,
 	struct json_object *granted;
 
 	if (ops->notes_observe &&
-	    ops->notes_observe(context->cluster, deadline, published,
-			       VOUCH_IGNORED) != VOUCH_OK)
+	    !vouch__notes_read(context, deadline, published))
 		return 0;
 	granted = vouch__json_find(vouch__published_by(published, context->config->node),
 				   "granted", &last);
@@ -237,23 +236,6 @@ void vouch__peer_positions_tell(struct vouch_context *context,
 		is_outdated(context, &server)));
 }
 
-/* Returns what this node published last, or NULL if that is unknown. */
-static const char *told_last(struct vouch_context *context,
-			     struct vouch_deadline deadline,
-			     struct vouch_notes_told *told)
-{
-	if (!context->cluster_ops->notes_observe ||
-	    context->cluster_ops->notes_observe(context->cluster, deadline,
-						told,
-						VOUCH_IGNORED) != VOUCH_OK)
-		return NULL;
-	for (uint32_t i = 0; i < told->count; i++) {
-		if (strcmp(told->by[i].node, context->config->node) == 0)
-			return told->by[i].text;
-	}
-	return NULL;
-}
-
 /* Each promotion of any database raises the generation that a node has seen.
  * That matters only while the configuration may have lost a record. */
 static const char *testimony_part(struct vouch_context *context)
@@ -283,12 +265,11 @@ static int is_same_testimony(const char *a, const char *b, const char *part)
 static int is_last_primary(const char *text, const struct vouch_member *member)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
-	struct json_object *grants = json_object_object_get(
+	struct json_object *grants = vouch__json_array(
 		vouch__json_find(text, "granted", &json), "grants");
 	struct vouch_cluster_grant newest;
 
-	return json_object_is_type(grants, json_type_array) &&
-	       vouch__grant_parse(json_object_array_get_idx(grants, 0), &newest) &&
+	return vouch__grant_parse(vouch__json_at(grants, 0), &newest) &&
 	       newest.outcome == VOUCH_GRANT_DONE &&
 	       strcmp(newest.holder, member->name) == 0;
 }
@@ -301,7 +282,7 @@ static int does(struct vouch_context *context, const char *told,
 	struct vouch_noted before[VOUCH_NODES_MAX], now[VOUCH_NODES_MAX];
 	struct vouch_error error = { 0 };
 
-	if (!told || !is_same_testimony(told, text, testimony_part(context)) ||
+	if (!is_same_testimony(told, text, testimony_part(context)) ||
 	    vouch__peer_positions_told(context->config, told, before, &error) !=
 		    VOUCH_OK ||
 	    vouch__peer_positions_told(context->config, text, now, &error) !=
@@ -321,37 +302,24 @@ static int does(struct vouch_context *context, const char *told,
 	return 1;
 }
 
-static void objections_tell(struct vouch_context *context,
-			    const struct vouch_probe *probes,
-			    const struct vouch_member *only,
-			    struct vouch_deadline deadline)
+void vouch__peer_positions_tell_objections(struct vouch_context *context,
+					   const struct vouch_probe *probes,
+					   const struct vouch_member *only,
+					   struct vouch_deadline deadline)
 {
 	char text[VOUCH_NOTES_SIZE] = "";
 	struct own server = { 0 };
 	VOUCH_LOCAL(struct vouch_notes_told, told);
 
 	own_read(context, &server);
-	if (text_make(context, text, &server) &&
-	    !does(context, told_last(context, deadline, told), text, probes,
-		  only) &&
+	if (!text_make(context, text, &server))
+		return;
+	(void)vouch__notes_read(context, deadline, told);
+	if (!does(context, vouch__published_by(told, context->config->node),
+		  text, probes, only) &&
 	    (!text_tell(context, text, deadline) ||
 	     is_outdated(context, &server)))
 		vouch__peer_positions_tell(context, deadline);
-}
-
-void vouch__peer_positions_tell_objections(struct vouch_context *context,
-					   const struct vouch_probe *probes,
-					   struct vouch_deadline deadline)
-{
-	objections_tell(context, probes, NULL, deadline);
-}
-
-void vouch__peer_positions_tell_objection(struct vouch_context *context,
-					  const struct vouch_probe *probes,
-					  const struct vouch_member *member,
-					  struct vouch_deadline deadline)
-{
-	objections_tell(context, probes, member, deadline);
 }
 
 /* The record goes last: as long as it is there, the others may have been told.

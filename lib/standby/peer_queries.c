@@ -4,7 +4,6 @@
  * their WAL positions, and the names under which their standbys acknowledge
  * commits.
  */
-#include "kernel/scratch.h"
 #include "standby/own_report.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
@@ -19,9 +18,8 @@ uint32_t vouch__peer_states(struct vouch_context *context,
 
 	if (!context->cluster)
 		return 0;
-	if (context->cluster_ops->nodes_observe(context->cluster, deadline,
-						nodes, &count,
-						&error) == VOUCH_OK)
+	if (VOUCH_MANAGER(context, nodes_observe, deadline, nodes, &count,
+			  &error) == VOUCH_OK)
 		return count;
 	if (report)
 		report(error.text);

@@ -31,8 +31,8 @@ static int score_set(struct vouch_context *context,
 		return 0;
 	if (!remove && score > 0 && vouch__site_bars(context, deadline))
 		score = SCORE_REFUSED;
-	if (context->cluster_ops->score_set(context->cluster, deadline, score,
-					    remove, &error) == VOUCH_OK)
+	if (VOUCH_MANAGER(context, score_set, deadline, score, remove,
+			  &error) == VOUCH_OK)
 		return 1;
 	vouch__standby_report(context, error.text);
 	return 0;
@@ -84,8 +84,7 @@ static uint64_t newest_grant(struct vouch_context *context,
 
 	/* After an error the list still has the grants that could be read. */
 	(void)!vouch__granted_read(context, deadline, granted, VOUCH_IGNORED);
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	if (last && last->epoch > local->epoch) {
 		memcpy(holder, last->holder, VOUCH_NAME_SIZE);
 		return last->epoch;
@@ -371,9 +370,10 @@ void vouch__score_by_position(struct vouch_context *context,
 		if (strcmp(config->members[i].name, config->node) == 0)
 			self = i;
 	}
-	if (vouch__peer_positions_raise(config, probes, &error) != VOUCH_OK)
+	if (vouch__peer_positions_raise(config, probes, NULL, &error) !=
+	    VOUCH_OK)
 		vouch__standby_report(context, error.text);
-	vouch__peer_positions_tell_objections(context, probes, deadline);
+	vouch__peer_positions_tell_objections(context, probes, NULL, deadline);
 	if (probes[self].condition != VOUCH_PRESENT)
 		return;
 	for (uint32_t i = 0; i < config->member_count; i++) {

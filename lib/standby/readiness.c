@@ -63,13 +63,12 @@ static enum vouch_error_code journal_check(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	VOUCH_OWNED_JSON(grant) = NULL;
-	struct vouch_journal *journal;
+	VOUCH_OWNED_JOURNAL(journal) = NULL;
 	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__journal_open(config, 0, &journal, error));
-	code = vouch__journal_find_standing(journal, VOUCH_RECORD_GRANT, NULL,
-					    NULL, &grant, error);
-	vouch__journal_close(journal);
+	code = vouch__journal_find_standing(journal, VOUCH_RECORD_GRANT, &grant,
+					    error);
 	return code == VOUCH_E_NOT_FOUND ? VOUCH_OK : code;
 }
 
@@ -118,8 +117,8 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 		VOUCH_PRINT(report.obstacle, "%.200s", why.text);
 	VOUCH_TRY(
 		vouch__shape_write(&shape, &report, text, sizeof(text), error));
-	return context->cluster_ops->report_set(context->cluster, deadline,
-						VOUCH_READINESS, text, error);
+	return VOUCH_MANAGER(context, report_set, deadline, VOUCH_READINESS,
+			     text, error);
 }
 
 void vouch__readiness_read(struct vouch_context *context,
@@ -129,9 +128,8 @@ void vouch__readiness_read(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct vouch_config *config = context->config;
 
-	if (context->cluster_ops->reports_observe(context->cluster, deadline,
-						  VOUCH_READINESS, published,
-						  VOUCH_IGNORED) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, reports_observe, deadline, VOUCH_READINESS,
+			  published, VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	VOUCH_EACH (one, published->by, published->count) {
 		const struct vouch_member *member =

@@ -32,8 +32,7 @@ vouch__complete_standby(const struct vouch_config *config,
 			&probes[member - config->members];
 
 		if (strcmp(member->name, config->node) != 0 &&
-		    probe->condition == VOUCH_PRESENT &&
-		    probe->in_recovery == VOUCH_YES &&
+		    vouch__probe_is_standby(probe) &&
 		    probe->checksums_clean == VOUCH_YES &&
 		    probe->system_id == primary->system_id &&
 		    probe->timeline == primary->timeline &&

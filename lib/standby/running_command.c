@@ -32,9 +32,8 @@ int vouch__commands_read(struct vouch_context *context,
 	int was_killed = 0;
 
 	if (!context->cluster || !context->cluster_ops->reports_observe ||
-	    context->cluster_ops->reports_observe(context->cluster, deadline,
-						  "command", published,
-						  VOUCH_IGNORED) != VOUCH_OK)
+	    VOUCH_MANAGER(context, reports_observe, deadline, "command",
+			  published, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	VOUCH_EACH (one, published->by, published->count) {
 		const struct vouch_member *member =

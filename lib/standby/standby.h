@@ -12,13 +12,6 @@
 #include "explain/loss_bound.h"
 #include "explain/remedy.h"
 
-static inline void vouch__standby_report(const struct vouch_context *context,
-					 const char *text)
-{
-	if (context->progress)
-		context->progress(text);
-}
-
 /* --- follow.c --- */
 
 /* Updates the journal, follows the primary and offers a promotion score. Call
@@ -207,13 +200,6 @@ struct vouch_replay_left {
 
 /* Returns true if a start has left this node's server in WAL replay. */
 int vouch__is_replaying_long(const struct vouch_config *config);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__long_replay_write(const struct vouch_config *config,
-			 struct vouch_error *error);
-/* Succeeds at no cost if there is no such record. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__long_replay_remove(const struct vouch_config *config,
-			  struct vouch_error *error);
 /* Estimates the WAL that remains to be replayed. Returns false if that is
  * unknown. */
 int vouch__replay_left(const struct vouch_config *config,

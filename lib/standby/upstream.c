@@ -152,15 +152,11 @@ enum vouch_error_code vouch__log_fork_find(struct vouch_context *context,
 static int is_newest(struct vouch_journal *journal,
 		     const struct vouch_probe *primary)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
-	const struct vouch_cluster_grant *last;
-	uint32_t count = VOUCH_GRANTS_MAX;
+	struct vouch_cluster_grant last;
 
-	if (vouch__records_grants(journal, grants, &count, VOUCH_IGNORED) !=
-	    VOUCH_OK)
-		return 0;
-	last = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
-	return !last || last->epoch <= primary->epoch;
+	return vouch__records_standing(journal, &last, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       last.epoch <= primary->epoch;
 }
 
 /* Returns true if the primary's WAL is the present history. A server that was
@@ -202,7 +198,8 @@ static void proof_keep(struct vouch_context *context,
 		return;
 	memcpy(parted.from, member->name, VOUCH_NAME_SIZE);
 	code = plan->kind == VOUCH_REJOIN_NOT_NEEDED
-		       ? vouch__divergence_remove(context->config, &error)
+		       ? vouch__state_forget(context->config,
+					     VOUCH_FILE_DIVERGED, &error)
 		       : vouch__divergence_write(context->config, &parted,
 						 &error);
 	if (code != VOUCH_OK)
@@ -429,6 +426,82 @@ static enum vouch_answer compare(struct vouch_context *context,
 	}
 }
 
+/* The primary admits only a standby that streams from it directly. Until then
+ * this node's answer would be no evidence, and a failover might be vetoed for
+ * that. */
+static int is_admitted(const struct vouch_config *config,
+		       const struct vouch_local *local,
+		       const struct vouch_log_record *record)
+{
+	VOUCH_EACH (admission, record->admissions, record->admission_count)
+		if (&config->members[admission->node] ==
+		    vouch__config_member(config, config->node))
+			return strcmp(admission->incarnation,
+				      local->incarnation) == 0;
+	return 0;
+}
+
+/* Returns true if enough other standbys acknowledge commits. The WAL has a new
+ * contract before this node's configuration has it, so both must be met. */
+static int is_spared(struct vouch_context *context,
+		     const struct vouch_member *primary,
+		     const struct vouch_log_record *record,
+		     struct vouch_deadline deadline)
+{
+	const struct vouch_config *config = context->config;
+	struct vouch_contract_state wal;
+	struct vouch_terms own;
+	int for_own = 0, for_wal = 0;
+
+	vouch__terms_of_config(config, &own);
+	vouch__contract_state_of(config, record, &wal);
+	VOUCH_EACH (other, config->members, config->member_count) {
+		if (other == primary ||
+		    strcmp(other->name, config->node) == 0 ||
+		    context->engine->hears(config, primary, other->name,
+					   deadline,
+					   VOUCH_IGNORED) != VOUCH_YES)
+			continue;
+		for_own += vouch__terms_has(&own, other->name);
+		for_wal += vouch__terms_has(&wal.in_force, other->name);
+	}
+	return for_own >= own.k && for_wal >= wal.in_force.k;
+}
+
+/* Returns true if the standby now streams as the parameter `cascade` demands.
+ * Otherwise it has to stream from the primary itself. */
+static int cascade_follow(struct vouch_context *context,
+			  const struct vouch_member *primary,
+			  struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct vouch_log_record, record);
+	struct vouch_local local = { 0 };
+	const struct vouch_config *config = context->config;
+	const struct vouch_member *from =
+		vouch__config_upstream(config, config->node);
+	struct vouch_error error = { 0 };
+
+	if (!from || from == primary ||
+	    context->engine->may_relay(config) != VOUCH_YES ||
+	    context->engine->local_observe(config, deadline, &local, &error) !=
+		    VOUCH_OK ||
+	    context->engine->hears(config, primary, from->name, deadline,
+				   &error) != VOUCH_YES ||
+	    context->engine->records_observe(config, deadline, record,
+					     &error) != VOUCH_OK ||
+	    !is_admitted(config, &local, record) ||
+	    !is_spared(context, primary, record, deadline))
+		return 0;
+	if (local.receiving == VOUCH_YES &&
+	    context->engine->is_relayed(config, from))
+		return 1;
+	if (vouch__relay_follow(context, from, VOUCH_YES, primary, deadline,
+				&error) == VOUCH_OK)
+		return 1;
+	vouch__standby_report(context, error.text);
+	return 0;
+}
+
 enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 					    const char *holder,
 					    struct vouch_deadline deadline,
@@ -457,7 +530,7 @@ enum vouch_error_code vouch__primary_follow(struct vouch_context *context,
 		vouch__divergence_text(&parted, text);
 		return vouch__error_set(error, VOUCH_E_CONFLICT, "%s", text);
 	}
-	if (vouch__cascade_follow(context, member, deadline))
+	if (cascade_follow(context, member, deadline))
 		return VOUCH_OK;
 	/* The WAL was compared when the standby began to follow this member. */
 	if (context->engine->heard(config, member,
@@ -612,78 +685,4 @@ enum vouch_error_code vouch__relay_follow(struct vouch_context *context,
 		return error->code;
 	return context->engine->relay_follow(context->config, member, former,
 					     deadline, error);
-}
-
-/* The primary admits only a standby that streams from it directly. Until then
- * this node's answer would be no evidence, and a failover might be vetoed for
- * that. */
-static int is_admitted(const struct vouch_config *config,
-		       const struct vouch_local *local,
-		       const struct vouch_log_record *record)
-{
-	VOUCH_EACH (admission, record->admissions, record->admission_count)
-		if (&config->members[admission->node] ==
-		    vouch__config_member(config, config->node))
-			return strcmp(admission->incarnation,
-				      local->incarnation) == 0;
-	return 0;
-}
-
-/* Returns true if enough other standbys acknowledge commits. The WAL has a new
- * contract before this node's configuration has it, so both must be met. */
-static int is_spared(struct vouch_context *context,
-		     const struct vouch_member *primary,
-		     const struct vouch_log_record *record,
-		     struct vouch_deadline deadline)
-{
-	const struct vouch_config *config = context->config;
-	struct vouch_contract_state wal;
-	struct vouch_terms own;
-	int for_own = 0, for_wal = 0;
-
-	vouch__terms_of_config(config, &own);
-	vouch__contract_state_of(config, record, &wal);
-	VOUCH_EACH (other, config->members, config->member_count) {
-		if (other == primary ||
-		    strcmp(other->name, config->node) == 0 ||
-		    context->engine->hears(config, primary, other->name,
-					   deadline,
-					   VOUCH_IGNORED) != VOUCH_YES)
-			continue;
-		for_own += vouch__terms_has(&own, other->name);
-		for_wal += vouch__terms_has(&wal.in_force, other->name);
-	}
-	return for_own >= own.k && for_wal >= wal.in_force.k;
-}
-
-int vouch__cascade_follow(struct vouch_context *context,
-			  const struct vouch_member *primary,
-			  struct vouch_deadline deadline)
-{
-	VOUCH_LOCAL(struct vouch_log_record, record);
-	struct vouch_local local = { 0 };
-	const struct vouch_config *config = context->config;
-	const struct vouch_member *from =
-		vouch__config_upstream(config, config->node);
-	struct vouch_error error = { 0 };
-
-	if (!from || from == primary ||
-	    context->engine->may_relay(config) != VOUCH_YES ||
-	    context->engine->local_observe(config, deadline, &local, &error) !=
-		    VOUCH_OK ||
-	    context->engine->hears(config, primary, from->name, deadline,
-				   &error) != VOUCH_YES ||
-	    context->engine->records_observe(config, deadline, record,
-					     &error) != VOUCH_OK ||
-	    !is_admitted(config, &local, record) ||
-	    !is_spared(context, primary, record, deadline))
-		return 0;
-	if (local.receiving == VOUCH_YES &&
-	    context->engine->is_relayed(config, from))
-		return 1;
-	if (vouch__relay_follow(context, from, VOUCH_YES, primary, deadline,
-				&error) == VOUCH_OK)
-		return 1;
-	vouch__standby_report(context, error.text);
-	return 0;
 }

@@ -77,11 +77,6 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__relay_follow(
 	struct vouch_context *context, const struct vouch_member *member,
 	enum vouch_answer in_recovery, const struct vouch_member *former,
 	struct vouch_deadline deadline, struct vouch_error *error);
-/* Returns true if the standby now streams as the parameter `cascade` demands.
- * Otherwise it has to stream from the primary itself. */
-int vouch__cascade_follow(struct vouch_context *context,
-			  const struct vouch_member *primary,
-			  struct vouch_deadline deadline);
 /* For a stopped server in a standby site: returns the other site's primary, if
  * that has all of this node's WAL. Otherwise the name is empty. */
 void vouch__abroad_choose(struct vouch_context *context,

@@ -9,7 +9,6 @@
 #include <time.h>
 
 #include "common/config.h"
-#include "common/json.h"
 #include "storage/state_files.h"
 
 /* Returns the entry's content, which the caller owns, and sets the time of its

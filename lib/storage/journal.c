@@ -537,18 +537,15 @@ enum vouch_error_code vouch__journal_retire(struct vouch_journal *journal,
 					    struct vouch_error *error)
 {
 	char name[VOUCH_NAME_SIZE];
-	int directory;
-	enum vouch_error_code code =
-		vouch__state_directory_open(journal->config, &directory, error);
+	VOUCH_OWNED_FD(directory) = -1;
 
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
+					      error));
 	VOUCH_PRINT(name, "%s.before-%lld", JOURNAL_NAME,
 		    (long long)time(NULL));
 	if (vouch__syscalls->rename(directory, JOURNAL_NAME, name) != 0)
-		code = failed(journal, "could not rename", error);
-	(void)close(directory);
-	return code == VOUCH_OK ? reopen(journal, error) : code;
+		return failed(journal, "could not rename", error);
+	return reopen(journal, error);
 }
 
 /* Several programs of this node may append; one at a time. */

@@ -113,15 +113,10 @@ vouch__journal_visit(struct vouch_journal *journal, const char *type,
 		     vouch_journal_visitor *visit, void *context,
 		     struct vouch_error *error);
 
-/* The same, but what stands before the newest summary is taken from it: for the
- * records that a summary carries. The visitor may see one of them twice.
- * Later calls share these records, so no visitor may change one. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__journal_visit_standing(struct vouch_journal *journal, const char *type,
-			      vouch_journal_visitor *visit, void *context,
-			      struct vouch_error *error);
-
-/* Either for several types, ended by NULL; NULL: all. */
+/* The same for several types, ended by NULL; NULL: all. With `standing`, what
+ * stands before the newest summary is taken from it: for the records that a
+ * summary carries. The visitor may then see one of them twice. Later calls
+ * share these records, so no visitor may change one. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_visit_types(struct vouch_journal *journal,
 			   const char *const *types, int standing,
@@ -143,10 +138,9 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_find(struct vouch_journal *journal, const char *type,
 		    const char *field, const char *value,
 		    struct json_object **record, struct vouch_error *error);
-/* The same among what stands: the last attempt's, or the newest of a type. */
+/* The same among what stands: the newest record of the type. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__journal_find_standing(struct vouch_journal *journal, const char *type,
-			     const char *field, const char *value,
 			     struct json_object **record,
 			     struct vouch_error *error);
 

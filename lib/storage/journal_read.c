@@ -57,8 +57,7 @@ static enum vouch_error_code load_more(struct vouch_reader *reader,
 	if (vouch__syscalls_read(reader->fd, reader->buffer, more,
 				 reader->start - (off_t)more) != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
-					"could not read the journal: %s",
-					strerror(errno));
+					"could not read the journal: %m");
 	reader->start -= (off_t)more;
 	return VOUCH_OK;
 }
@@ -137,13 +136,12 @@ static void bad(struct walk *walk, const char *why)
 /* {"sequence", "record"}, as a record of its own. */
 static void carried_visit(struct walk *walk, struct json_object *item)
 {
-	struct json_object *record, *type;
+	struct json_object *record = json_object_object_get(item, "record");
+	struct json_object *type = json_object_object_get(record, "type");
 	uint64_t sequence;
 
 	if (vouch__json_get_u64(item, "sequence", UINT64_MAX, &sequence,
 				NULL) != VOUCH_OK ||
-	    !json_object_object_get_ex(item, "record", &record) ||
-	    !json_object_object_get_ex(record, "type", &type) ||
 	    !json_object_is_type(type, json_type_string)) {
 		bad(walk, "the summary record is invalid");
 		return;
@@ -181,22 +179,20 @@ static enum vouch_error_code summary_parse(struct vouch_journal *journal,
 
 static void summary_visit(struct walk *walk, const struct vouch_line *line)
 {
-	struct json_object *record, *carried;
+	VOUCH_OWNED_JSON(record) = NULL;
+	struct json_object *carried;
 	enum vouch_error_code code =
 		summary_parse(walk->journal, line, &record);
 
 	if (code == VOUCH_E_MEMORY)
 		walk->failure = code;
 	else if (code != VOUCH_OK ||
-		 !json_object_object_get_ex(record, "carried", &carried) ||
-		 !json_object_is_type(carried, json_type_array))
+		 !(carried = vouch__json_array(record, "carried")))
 		bad(walk, "the summary record is invalid");
 	else
 		for (size_t i = 0;
 		     !walk->stop && i < json_object_array_length(carried); i++)
-			carried_visit(walk,
-				      json_object_array_get_idx(carried, i));
-	json_object_put(record);
+			carried_visit(walk, vouch__json_at(carried, i));
 	walk->stop = 1;
 }
 
@@ -365,17 +361,6 @@ enum vouch_error_code vouch__journal_visit_types(struct vouch_journal *journal,
 	return visit(journal, &walk, error);
 }
 
-enum vouch_error_code
-vouch__journal_visit_standing(struct vouch_journal *journal, const char *type,
-			      vouch_journal_visitor *visitor, void *context,
-			      struct vouch_error *error)
-{
-	const char *const types[] = { type, NULL };
-
-	return vouch__journal_visit_types(journal, type ? types : NULL, 1,
-					  visitor, context, error);
-}
-
 /* Written in JSON as it is, so that it can be looked for before parsing. */
 static int is_plain(const char *value)
 {
@@ -408,14 +393,12 @@ struct search {
 
 static int has_value(struct json_object *record, const struct search *search)
 {
-	struct json_object *value;
 	const char *text;
 
 	if (!search->field)
 		return 1;
-	if (!json_object_object_get_ex(record, search->field, &value))
-		return 0;
-	text = json_object_get_string(value);
+	text = json_object_get_string(
+		json_object_object_get(record, search->field));
 	return text && search->value && strcmp(text, search->value) == 0;
 }
 
@@ -477,11 +460,10 @@ enum vouch_error_code vouch__journal_find(struct vouch_journal *journal,
 
 enum vouch_error_code
 vouch__journal_find_standing(struct vouch_journal *journal, const char *type,
-			     const char *field, const char *value,
 			     struct json_object **record,
 			     struct vouch_error *error)
 {
-	struct search search = { field, value, NULL };
+	struct search search = { NULL, NULL, NULL };
 
 	return find(journal, type, 1, &search, record, error);
 }

@@ -108,8 +108,8 @@ enum vouch_error_code vouch__journal_summarise(struct vouch_journal *journal,
 	*fields = json_object_new_object();
 	code = vouch__json_put(*fields, "carried", collecting.carried);
 	if (code == VOUCH_OK)
-		code = vouch__journal_visit_standing(journal, NULL, collect,
-						     &collecting, error);
+		code = vouch__journal_visit_types(journal, NULL, 1, collect,
+						  &collecting, error);
 	else
 		collecting.failed = 1;
 	if (collecting.failed)
@@ -209,14 +209,13 @@ vouch__journal_is_current(const struct vouch_journal *journal, int *current,
 	struct stat own, named;
 	enum vouch_error_code code;
 	VOUCH_OWNED_FD(fd) = -1;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	*current = 0;
 	VOUCH_TRY(vouch__state_directory_open(journal->config, &directory,
 					      error));
 	code = vouch__state_file_open(journal->config, directory, JOURNAL_NAME,
 				      O_RDONLY, &fd, error);
-	(void)close(directory);
 	if (code == VOUCH_E_NOT_FOUND)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"%s/journal was removed while it was "

@@ -19,12 +19,11 @@ static enum vouch_error_code text_check(struct json_object *json,
 					const char *plain, size_t length,
 					struct vouch_error *error)
 {
-	struct json_object *again;
+	VOUCH_OWNED_JSON(again) = NULL;
 	enum vouch_error_code code =
 		vouch__json_parse(plain, length, &again, error);
 	int same = code == VOUCH_OK && json_object_equal(json, again);
 
-	json_object_put(again);
 	if (same || code == VOUCH_E_LIMIT)
 		return code;
 	return vouch__error_set(error, VOUCH_E_MEMORY,

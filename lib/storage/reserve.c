@@ -71,8 +71,9 @@ static off_t file_allocate(const struct vouch_config *config, int directory,
 
 enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 {
+	VOUCH_OWNED_FD(directory) = -1;
 	char name[VOUCH_NAME_SIZE];
-	int directory, is_in_use, spares = 0;
+	int spares = 0;
 	off_t room;
 
 	/* The next write reports why the directory is unusable. */
@@ -87,11 +88,9 @@ enum vouch_reserve vouch__reserve_fill(const struct vouch_config *config)
 			    ADVISORY_BYTES);
 	room = file_allocate(config, directory, VOUCH_FILE_JOURNAL,
 			     JOURNAL_BYTES);
-	is_in_use = is_full(directory);
-	(void)close(directory);
 	if (spares < FAILOVER_SPARES || room < FAILOVER_BYTES)
 		return VOUCH_RESERVE_SPENT;
-	return is_in_use ? VOUCH_RESERVE_IN_USE : VOUCH_RESERVE_WHOLE;
+	return is_full(directory) ? VOUCH_RESERVE_IN_USE : VOUCH_RESERVE_WHOLE;
 }
 
 int vouch__reserve_discard(int fd, off_t from, off_t end)

@@ -461,7 +461,7 @@ uint64_t vouch__state_written_s(const struct vouch_config *config,
 {
 	struct stat status;
 	time_t written = 0, now;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (vouch__state_directory_open(config, &directory, VOUCH_IGNORED) !=
 	    VOUCH_OK)
@@ -472,7 +472,6 @@ uint64_t vouch__state_written_s(const struct vouch_config *config,
 	else if (fstatat(directory, vouch__state_files[file].name, &status,
 			 AT_SYMLINK_NOFOLLOW) == 0)
 		written = status.st_mtime;
-	(void)close(directory);
 	now = time(NULL);
 	if (written <= 0 || written > now + 1)
 		return 0;

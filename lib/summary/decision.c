@@ -173,7 +173,7 @@ void vouch__decision_summarize(const struct vouch_story *story, int happened,
 			       const char *when, struct vouch_summary *summary)
 {
 	const char *name = vouch__json_text(story->verdict, "candidate");
-	struct again *again = calloc(1, sizeof(*again));
+	VOUCH_OWNED(struct again, again) = calloc(1, sizeof(*again));
 	int goes_on = 1;
 
 	memset(summary, 0, sizeof(*summary));
@@ -195,7 +195,6 @@ void vouch__decision_summarize(const struct vouch_story *story, int happened,
 		veto_describe(story->evidence, again, summary);
 	else if (goes_on)
 		permit_describe(story->evidence, &again->verdict, summary);
-	free(again);
 }
 
 void vouch__decision_reason(const struct vouch_proof *proof,

@@ -229,10 +229,7 @@ size_t vouch__writers_phrase(const struct vouch_writers *writers,
 {
 	VOUCH_OWNED_JSON(list) = vouch__writers_at(writers, utc);
 	const size_t count = vouch__json_length(list);
-	const char *first =
-		count > 0 ? vouch__json_text(json_object_array_get_idx(list, 0),
-					     "name")
-			  : "";
+	const char *first = vouch__json_text(vouch__json_at(list, 0), "name");
 
 	if (strlen(first) > NAME_MAX_SHOWN)
 		first = "a writer that vouch status lists";

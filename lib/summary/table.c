@@ -51,10 +51,7 @@ static size_t column_count(struct json_object *row)
 
 static const char *cell_at(struct json_object *row, size_t column)
 {
-	if (column >= column_count(row))
-		return "";
-	return json_object_get_string(json_object_array_get_idx(
-		vouch__json_array(row, "cells"), column));
+	return vouch__json_text_at(vouch__json_array(row, "cells"), column);
 }
 
 /* Counts characters, of which some take several bytes. */

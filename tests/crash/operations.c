@@ -253,7 +253,7 @@ static enum vouch_error_code marker_run(const struct vouch_config *config,
 static enum vouch_error_code removal_run(const struct vouch_config *config,
 					 struct vouch_error *error)
 {
-	return vouch__marker_remove(config, error);
+	return vouch__state_remove(config, VOUCH_FILE_MARKER, error);
 }
 
 static enum vouch_error_code mark_run(const struct vouch_config *config,

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/json.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/marker.h"
 #include "storage/state_file.h"
@@ -197,12 +198,13 @@ static int standing_is_kept(struct trial *trial)
 	if (vouch__journal_open(&trial->config, 0, &journal, &error) != VOUCH_OK)
 		return third(trial, "the journal", error.text);
 	ok = newest_grant_is(journal, 1, VOUCH_GRANT_DONE) &&
-	     vouch__journal_find_standing(journal, VOUCH_RECORD_DECISION, NULL,
-					  NULL, &record, &error) == VOUCH_OK;
+	     vouch__journal_find_standing(journal, VOUCH_RECORD_DECISION,
+					  &record, &error) == VOUCH_OK;
 	json_object_put(record);
-	ok = ok && vouch__journal_find_standing(journal, VOUCH_RECORD_OUTCOME,
-						"outcome", "denied", &record,
-						&error) == VOUCH_OK;
+	ok = ok &&
+	     vouch__journal_find_standing(journal, VOUCH_RECORD_OUTCOME,
+					  &record, &error) == VOUCH_OK &&
+	     strcmp(vouch__json_text(record, "outcome"), "denied") == 0;
 	json_object_put(record);
 	vouch__journal_close(journal);
 	return ok ? 1 : third(trial, "what stands is gone", error.text);

@@ -4,6 +4,7 @@
 #include "tests/fuzz/fuzz_state.h"
 
 #include "records/authority/marker.h"
+#include "storage/state_file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -32,7 +33,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		must(marker.epoch == 0 && marker.node[0] == '\0');
 	}
 	/* What is refused can be replaced. */
-	must(vouch__marker_remove(&config, &error) == VOUCH_OK);
+	must(vouch__state_remove(&config, VOUCH_FILE_MARKER, &error) ==
+	     VOUCH_OK);
 	must(vouch__marker_read(&config, &marker, &error) == VOUCH_E_NOT_FOUND);
 	disk_free(disk);
 	return 0;

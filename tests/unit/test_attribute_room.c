@@ -37,9 +37,9 @@ static void member_add(struct fixture *it)
 					   .received_lsn = 0x5000,
 					   .replayed_lsn = 0x5000 };
 	VOUCH_PRINT(probes[at].incarnation, "%032u", at);
-	assert_int_equal(
-		vouch__peer_positions_raise(&it->config, probes, &it->error),
-		VOUCH_OK);
+	assert_int_equal(vouch__peer_positions_raise(&it->config, probes, NULL,
+						     &it->error),
+			 VOUCH_OK);
 }
 
 enum outcome { ALL_FITS, LACKS_DOWN, LACKS_POSITIONS, OUTCOMES };

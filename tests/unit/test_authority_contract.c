@@ -143,9 +143,9 @@ static void a_wish_counts_under_its_own_authority(void **state)
 	 * attempt in between came to nothing. */
 	grant_put(&start, 4, "n1", VOUCH_GRANT_VOID, 2);
 	assert_int_equal(settled_k(&start), 2);
-	assert_int_equal(vouch__contract_change_read(&start.it->config, &change,
-						     &start.it->error),
-			 VOUCH_OK);
+	assert_int_equal(
+		vouch__contract_change_read(&start.it->config, &change),
+		VOUCH_OK);
 	end(&start);
 }
 
@@ -154,9 +154,9 @@ static void wish_is_void(struct start *start, int expected)
 	struct vouch_contract_change change;
 
 	assert_int_equal(settled_k(start), expected);
-	assert_int_equal(vouch__contract_change_read(&start->it->config, &change,
-						     &start->it->error),
-			 VOUCH_E_NOT_FOUND);
+	assert_int_equal(
+		vouch__contract_change_read(&start->it->config, &change),
+		VOUCH_E_NOT_FOUND);
 	end(start);
 }
 

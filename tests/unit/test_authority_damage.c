@@ -68,25 +68,25 @@ static void only_a_member_that_has_caught_up_is_rebuilt(void **state)
 	server_set(&primary, 0x5000);
 	server_set(&probes[N2], 0x5000);
 	server_set(&probes[N3], 0x4000);
-	assert_int_equal(
-		vouch__peer_positions_raise(&it->config, probes, &it->error),
-		VOUCH_E_CORRUPT);
+	assert_int_equal(vouch__peer_positions_raise(&it->config, probes, NULL,
+						     &it->error),
+			 VOUCH_E_CORRUPT);
 	published_check(it, "add");
 
-	assert_int_equal(vouch__peer_positions_rebuild(&it->config, probes,
-						       &primary, &it->error),
+	assert_int_equal(vouch__peer_positions_raise(&it->config, probes,
+						     &primary, &it->error),
 			 VOUCH_OK);
 	published_check(it, "apd");
 	assert_true(vouch__peer_positions_are_damaged(&it->config));
 
 	server_set(&probes[N3], 0x6000);
-	assert_int_equal(
-		vouch__peer_positions_raise(&it->config, probes, &it->error),
-		VOUCH_OK);
+	assert_int_equal(vouch__peer_positions_raise(&it->config, probes, NULL,
+						     &it->error),
+			 VOUCH_OK);
 	published_check(it, "apd");
 
-	assert_int_equal(vouch__peer_positions_rebuild(&it->config, probes,
-						       &primary, &it->error),
+	assert_int_equal(vouch__peer_positions_raise(&it->config, probes,
+						     &primary, &it->error),
 			 VOUCH_OK);
 	published_check(it, "app");
 	assert_false(vouch__peer_positions_are_damaged(&it->config));

@@ -165,8 +165,7 @@ static void costs_take(struct cost costs[4])
 	cost_begin();
 	assert_int_equal(vouch__journal_find_standing(context.journal,
 						      VOUCH_RECORD_DECISION,
-						      NULL, NULL, &record,
-						      &error),
+						      &record, &error),
 			 VOUCH_OK);
 	json_object_put(record);
 	costs[1] = cost_end();
@@ -258,8 +257,13 @@ static enum vouch_error_code request_find(struct vouch_journal *journal,
 					  const char *id,
 					  struct json_object **record)
 {
-	return vouch__journal_find_standing(journal, VOUCH_RECORD_REQUEST,
-					    "request", id, record, NULL);
+	VOUCH_TRY(vouch__journal_find_standing(journal, VOUCH_RECORD_REQUEST,
+					       record, NULL));
+	if (strcmp(vouch__json_text(*record, "request"), id) == 0)
+		return VOUCH_OK;
+	json_object_put(*record);
+	*record = NULL;
+	return VOUCH_E_NOT_FOUND;
 }
 
 /* Appends a request, and then enough records for a new summary. */

@@ -95,8 +95,9 @@ static void no_node_leaves_during_a_change(void **state)
 	list_set(config, "n1=a:1 n2=b:2");
 	vouch__members_settle(config);
 	assert_non_null(vouch__config_member(config, "n3"));
-	assert_int_equal(vouch__contract_change_remove(config, &error),
-			 VOUCH_OK);
+	assert_int_equal(
+		vouch__state_remove(config, VOUCH_FILE_CONTRACT_CHANGE, &error),
+		VOUCH_OK);
 	list_set(config, "n1=a:1 n2=b:2");
 	vouch__members_settle(config);
 	assert_null(vouch__config_member(config, "n3"));

@@ -65,7 +65,8 @@ static enum vouch_error_code raise(struct fixture *it, uint32_t node,
 	struct vouch_probe probes[NODES] = { 0 };
 
 	probes[node] = probe;
-	return vouch__peer_positions_raise(&it->config, probes, &it->error);
+	return vouch__peer_positions_raise(&it->config, probes, NULL,
+					   &it->error);
 }
 
 static struct vouch_noted note_of(struct fixture *it, uint32_t node)
@@ -297,7 +298,9 @@ static void the_fencer_is_asked_once_in_a_while(void **state)
 	struct fixture *it = *state;
 
 	assert_true(vouch__snapshot_is_due(&it->config));
-	assert_int_equal(vouch__snapshot_asked(&it->config, &it->error), VOUCH_OK);
+	assert_int_equal(vouch__state_note_since(&it->config, VOUCH_FILE_ASKED,
+						 &it->error),
+			 VOUCH_OK);
 	assert_false(vouch__snapshot_is_due(&it->config));
 	fixture_entry_date(it, VOUCH_FILE_ASKED, time(NULL) - VOUCH_SNAPSHOT_EVERY_S);
 	assert_true(vouch__snapshot_is_due(&it->config));
@@ -525,9 +528,11 @@ static int told_for(struct fixture *it, struct vouch_probe second,
 	struct vouch_probe probes[NODES] = { { 0 }, second, third };
 
 	times_told = 0;
-	assert_int_equal(vouch__peer_positions_raise(&it->config, probes, &it->error),
+	assert_int_equal(vouch__peer_positions_raise(&it->config, probes, NULL,
+						     &it->error),
 			 VOUCH_OK);
-	vouch__peer_positions_tell_objections(&context, probes, vouch__deadline_in(1000));
+	vouch__peer_positions_tell_objections(&context, probes, NULL,
+					      vouch__deadline_in(1000));
 	return times_told;
 }
 

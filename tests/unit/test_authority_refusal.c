@@ -381,12 +381,15 @@ static void who_replays_offers_nothing(void **state)
 	run_state = VOUCH_RUN_STANDBY;
 	assert_int_equal(scores_set, 0);
 	assert_false(vouch__is_replaying_long(&it->config));
-	assert_int_equal(vouch__long_replay_remove(&it->config, &it->error),
+	assert_int_equal(vouch__state_forget(&it->config, VOUCH_FILE_AWAITED,
+					     &it->error),
 			 VOUCH_OK);
-	assert_int_equal(vouch__long_replay_write(&it->config, &it->error),
+	assert_int_equal(vouch__state_note_since(
+				 &it->config, VOUCH_FILE_AWAITED, &it->error),
 			 VOUCH_OK);
 	assert_true(vouch__is_replaying_long(&it->config));
-	assert_int_equal(vouch__long_replay_remove(&it->config, &it->error),
+	assert_int_equal(vouch__state_forget(&it->config, VOUCH_FILE_AWAITED,
+					     &it->error),
 			 VOUCH_OK);
 	assert_false(vouch__is_replaying_long(&it->config));
 }

@@ -267,7 +267,9 @@ static void a_marker_comes_back_whole(void **state)
 		    read.from_timeline == 1 && read.timeline == 2 &&
 		    read.start_lsn == 0x3000060 && read.k == 1);
 	assert_string_equal(read.request_id, "r1");
-	assert_int_equal(vouch__marker_remove(&it->config, &it->error), 0);
+	assert_int_equal(
+		vouch__state_remove(&it->config, VOUCH_FILE_MARKER, &it->error),
+		0);
 	assert_int_equal(vouch__marker_read(&it->config, &read, &it->error),
 			 VOUCH_E_NOT_FOUND);
 }

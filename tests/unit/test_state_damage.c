@@ -166,7 +166,7 @@ FAILS(upgrade_fails, struct vouch_upgrade,
 FAILS(contract_fails, struct vouch_live_contract,
       vouch__live_contract_read(context.config, &record, VOUCH_IGNORED))
 FAILS(change_fails, struct vouch_contract_change,
-      vouch__contract_change_read(context.config, &record, VOUCH_IGNORED))
+      vouch__contract_change_read(context.config, &record))
 FAILS(progress_fails, struct vouch_new_history_progress,
       vouch__new_history_progress_read(context.config, &record, VOUCH_IGNORED))
 

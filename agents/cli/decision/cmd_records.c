@@ -16,8 +16,7 @@ static enum vouch_error_code record_find(struct vouch_journal *journal,
 {
 	return id ? vouch__journal_find(journal, type, "request", id, record,
 					error)
-		  : vouch__journal_find_standing(journal, type, NULL, NULL,
-						 record, error);
+		  : vouch__journal_find_standing(journal, type, record, error);
 }
 
 /* Was something decided in the attempt of this outcome? Then the decision is

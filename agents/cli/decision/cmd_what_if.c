@@ -27,14 +27,12 @@ static char *document_of(char *text, size_t length)
 {
 	VOUCH_OWNED_JSON(record) = NULL;
 	struct json_object *evidence;
-	char *inner = NULL;
 
 	if (text && vouch__json_parse(text, length, &record, NULL) == VOUCH_OK &&
 	    json_object_object_get_ex(record, "evidence", &evidence) &&
 	    json_object_is_type(evidence, json_type_string)) {
-		inner = strdup(json_object_get_string(evidence));
 		free(text);
-		text = inner;
+		text = strdup(json_object_get_string(evidence));
 	}
 	return text;
 }
@@ -87,7 +85,7 @@ static enum cli_status before_decide(struct cli *cli, struct supposing *it)
 	struct vouch_error error = { 0 };
 	size_t length = strlen(it->document);
 	VOUCH_OWNED_TEXT(verdict) = NULL;
-	struct json_object *findings, *first;
+	struct json_object *first;
 
 	if (vouch__evidence_decode(it->document, length, &it->evidence,
 				   &error) != VOUCH_OK ||
@@ -96,9 +94,8 @@ static enum cli_status before_decide(struct cli *cli, struct supposing *it)
 	    vouch__json_parse(verdict, strlen(verdict), &it->before, &error) !=
 		    VOUCH_OK)
 		return cli_fail(cli, &error);
-	findings = vouch__json_array(it->before, "findings");
-	first = findings ? json_object_array_get_idx(findings, 0) : NULL;
-	if (first && strcmp(vouch__json_text(first, "outcome"), "holds") == 0)
+	first = vouch__json_at(vouch__json_array(it->before, "findings"), 0);
+	if (strcmp(vouch__json_text(first, "outcome"), "holds") == 0)
 		return CLI_DONE;
 	(void)fprintf(stderr, "vouch: cannot simulate changes: the evidence "
 			      "is malformed (rule 100, P6-F1)\n");

@@ -50,8 +50,7 @@ static int awaits_restart(const struct contract_setting *it)
 {
 	struct vouch_contract_change change;
 
-	return vouch__contract_change_read(it->config, &change,
-					   VOUCH_IGNORED) == VOUCH_OK &&
+	return vouch__contract_change_read(it->config, &change) == VOUCH_OK &&
 	       change.epoch == it->snapshot.contract.epoch;
 }
 
@@ -145,9 +144,8 @@ static enum vouch_error_code row_commit(struct contract_setting *it,
 					enum vouch_phase phase,
 					const struct vouch_terms *terms)
 {
-	return vouch__admin_of(it->config)
-		->contract_write(it->config, it->live.pending.epoch, phase,
-				 terms, commit_deadline(it), &it->error);
+	return VOUCH_ADMIN(it, contract_write, it->live.pending.epoch, phase,
+			   terms, commit_deadline(it));
 }
 
 /* The row of an interrupted run may still wait, and is invisible until then. */
@@ -159,10 +157,8 @@ static enum vouch_error_code transition_commit(struct contract_setting *it)
 	vouch__grant_terms(&it->live.before, &before);
 	vouch__grant_terms(&it->live.pending, &transitional);
 	if (it->facts.is_amending) {
-		VOUCH_TRY(vouch__admin_of(it->config)
-				  ->contract_await(it->config, wal->epoch,
-						   commit_deadline(it),
-						   &it->error));
+		VOUCH_TRY(VOUCH_ADMIN(it, contract_await, wal->epoch,
+				      commit_deadline(it)));
 		VOUCH_TRY(snapshot_local_read(&it->context, it->deadline,
 					      &it->snapshot, &it->error));
 		/* That run's row may not be replicated under the old contract.

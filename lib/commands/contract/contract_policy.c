@@ -38,7 +38,8 @@ static enum vouch_error_code change_end(struct contract_setting *it)
 	contract_restart_forget(it);
 	if (!vouch__policy_is_changing(it->config))
 		return VOUCH_OK; /* an operator has begun a change since */
-	return vouch__contract_change_remove(it->config, &it->error);
+	return vouch__state_remove(it->config, VOUCH_FILE_CONTRACT_CHANGE,
+				   &it->error);
 }
 
 /* An operator's change comes first. */
@@ -49,8 +50,7 @@ static enum vouch_error_code operator_check(struct contract_setting *it,
 
 	it->facts.log = it->snapshot.contract;
 	if (it->facts.log.epoch != epoch || it->facts.log.is_announced ||
-	    (vouch__contract_change_read(it->config, &change, VOUCH_IGNORED) ==
-		     VOUCH_OK &&
+	    (vouch__contract_change_read(it->config, &change) == VOUCH_OK &&
 	     change.epoch == epoch && !change.is_by_policy))
 		return VOUCH_FAIL(
 			it, BUSY,
@@ -172,9 +172,7 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 	vouch__lock_release(lock);
 	VOUCH_TRY(code);
 	if (kind == VOUCH_KIND_LOWER)
-		VOUCH_TRY(vouch__admin_of(it->config)
-				  ->member_senders_end(it->config, it->deadline,
-						       &it->error));
+		VOUCH_TRY(VOUCH_ADMIN(it, member_senders_end, it->deadline));
 	vouch__recovery_journal(
 		it->config, VOUCH_RECOVERY_FAILS,
 		kind == VOUCH_KIND_LOWER

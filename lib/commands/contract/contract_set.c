@@ -181,21 +181,16 @@ static enum vouch_error_code announce(struct contract_setting *it)
 		vouch__call_progress(it->call,
 				     "committing a record of the new contract, "
 				     "and waiting until it is replicated");
-		VOUCH_TRY(vouch__admin_of(it->config)
-				  ->contract_write(it->config,
-						   it->facts.log.epoch,
-						   VOUCH_PHASE_ANNOUNCED,
-						   &it->facts.wanted,
-						   it->deadline, &it->error));
+		VOUCH_TRY(VOUCH_ADMIN(it, contract_write, it->facts.log.epoch,
+				      VOUCH_PHASE_ANNOUNCED, &it->facts.wanted,
+				      it->deadline));
 	} else {
 		/* The earlier run may not have seen the acknowledgement. */
 		vouch__call_progress(it->call,
 				     "waiting until the record of the new "
 				     "contract is replicated");
-		VOUCH_TRY(vouch__admin_of(it->config)
-				  ->contract_await(it->config,
-						   it->facts.log.epoch,
-						   it->deadline, &it->error));
+		VOUCH_TRY(VOUCH_ADMIN(it, contract_await, it->facts.log.epoch,
+				      it->deadline));
 	}
 	VOUCH_TRY(contract_journal(it,
 				   vouch__change_is_alone(&it->facts)
@@ -255,11 +250,9 @@ static enum vouch_error_code commit_test(struct contract_setting *it)
 				  "different contract. To see that "
 				  "contract, run: vouch contract show");
 	if (code == VOUCH_OK)
-		code = vouch__admin_of(it->config)
-			       ->contract_write(
-				       it->config, it->snapshot.contract.epoch,
-				       VOUCH_PHASE_IN_FORCE, &it->facts.wanted,
-				       it->deadline, &it->error);
+		code = VOUCH_ADMIN(
+			it, contract_write, it->snapshot.contract.epoch,
+			VOUCH_PHASE_IN_FORCE, &it->facts.wanted, it->deadline);
 	if (code == VOUCH_E_TIMEOUT)
 		(void)vouch__error_prefix(&it->error,
 					  "the contract was changed, but too "
@@ -271,11 +264,11 @@ static enum vouch_error_code commit_test(struct contract_setting *it)
  * first, so that no later start applies that contract. */
 static enum vouch_error_code take_back(struct contract_setting *it)
 {
-	VOUCH_TRY(vouch__contract_change_remove(it->config, &it->error));
-	return vouch__admin_of(it->config)
-		->contract_write(it->config, it->facts.log.epoch,
-				 VOUCH_PHASE_IN_FORCE, &it->facts.log.in_force,
-				 it->deadline, &it->error);
+	VOUCH_TRY(vouch__state_remove(it->config, VOUCH_FILE_CONTRACT_CHANGE,
+				      &it->error));
+	return VOUCH_ADMIN(it, contract_write, it->facts.log.epoch,
+			   VOUCH_PHASE_IN_FORCE, &it->facts.log.in_force,
+			   it->deadline);
 }
 
 static const struct vouch_terms *final_terms(const struct contract_setting *it)
@@ -290,7 +283,8 @@ static enum vouch_error_code finish(struct contract_setting *it)
 				   it->facts.abort ? "taken back" : "confirmed",
 				   final_terms(it)));
 	/* The file names an earlier epoch, so it has no effect if it stays. */
-	(void)!vouch__contract_change_remove(it->config, VOUCH_IGNORED);
+	(void)!vouch__state_remove(it->config, VOUCH_FILE_CONTRACT_CHANGE,
+				   VOUCH_IGNORED);
 	if (it->step != VOUCH_CHANGE_TAKE_BACK) {
 		contract_restart_forget(it);
 		if (record_await(it) != VOUCH_OK)

@@ -692,8 +692,7 @@ static enum vouch_error_code contract_recheck(struct change *it)
 
 	VOUCH_TRY(vouch__granted_read(&it->context, it->deadline, granted,
 				      &it->error));
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	if (!last || strcmp(last->holder, it->config->node) == 0)
 		return VOUCH_OK;
 	return VOUCH_FAIL(it, CONFLICT,
@@ -737,9 +736,8 @@ static enum vouch_error_code stop(struct change *it)
 /* The slot would retain WAL up to slot_keep. A failure is only reported. */
 static enum vouch_error_code slot_drop(struct change *it)
 {
-	if (vouch__admin_of(it->config)
-		    ->slot_forget(it->config, it->member.name, it->deadline,
-				  &it->error) != VOUCH_OK)
+	if (VOUCH_ADMIN(it, slot_forget, it->member.name, it->deadline) !=
+	    VOUCH_OK)
 		vouch__call_progress(it->call, "%s", it->error.text);
 	return addition_end(it);
 }

@@ -24,9 +24,8 @@ static int is_run_by_cluster(struct vouch_context *context,
 	enum vouch_answer managed = VOUCH_UNKNOWN;
 
 	return context->cluster && context->cluster_ops->node_bar &&
-	       context->cluster_ops->managed_observe(context->cluster, deadline,
-						     &managed, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
+	       VOUCH_MANAGER(context, managed_observe, deadline, &managed,
+			     VOUCH_IGNORED) == VOUCH_OK &&
 	       managed == VOUCH_YES;
 }
 
@@ -53,17 +52,16 @@ static enum vouch_error_code take_away(struct vouch_context *context,
 
 	if (!is_run_by_cluster(context, deadline))
 		return VOUCH_OK;
-	if (context->progress)
-		context->progress(
-			"Pacemaker stops PostgreSQL on this node, and starts "
-			"it after the rejoin");
+	vouch__standby_report(
+		context, "Pacemaker stops PostgreSQL on this node, and starts "
+			 "it after the rejoin");
 	vouch__command_publish(config, VOUCH_REJOIN_COMMAND);
 	/* The file comes first, because nobody would lift a ban without it. */
 	VOUCH_TRY(vouch__state_note(config, VOUCH_FILE_REJOIN_AWAY,
 				    is_by_policy ? "policy" : "node",
 				    config->node, error));
-	VOUCH_TRY(context->cluster_ops->node_bar(context->cluster, deadline,
-						 config->node, 1, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, node_bar, deadline, config->node, 1,
+				error));
 	while (!is_stopped(context, deadline)) {
 		if (!vouch__wait(deadline, PAUSE_MS))
 			return vouch__error_set(
@@ -95,8 +93,8 @@ enum vouch_error_code rejoin_give_back(struct vouch_context *context,
 			"keeps PostgreSQL on %s stopped remains. As root, run "
 			"on this node: vouch rejoin",
 			config->node);
-	VOUCH_TRY(context->cluster_ops->node_bar(context->cluster, deadline,
-						 config->node, 0, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, node_bar, deadline, config->node, 0,
+				error));
 	vouch__command_publish(config, NULL);
 	return vouch__state_remove(config, VOUCH_FILE_REJOIN_AWAY, error);
 }
@@ -111,8 +109,7 @@ static enum vouch_error_code epochs_read(struct rejoin_run *it)
 	enum vouch_error_code code = vouch__granted_read(
 		&it->context, it->deadline, granted, &it->error);
 
-	it->facts.newest_epoch = vouch__granted_epoch(
-		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
+	it->facts.newest_epoch = VOUCH_LAST_EPOCH(granted, STANDING);
 	return code == VOUCH_OK ? granted->cluster : code;
 }
 

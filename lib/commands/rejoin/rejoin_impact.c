@@ -273,8 +273,8 @@ enum vouch_error_code rejoin_layout_renew(struct rejoin_run *it)
 	layout_choose(it);
 	if (impact_loss_count(&it->impact) == confirmed)
 		return VOUCH_OK;
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return VOUCH_FAIL(
+		it, STATE,
 		"%s has a new file that vouch cannot keep. To list it, run on "
 		"%s: vouch rejoin --dry-run",
 		it->config->pgdata, it->config->node);

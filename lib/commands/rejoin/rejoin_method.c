@@ -63,10 +63,10 @@ static enum vouch_error_code program_choose(struct rejoin_run *it)
 
 	if (method[0] != '\0' && strcmp(method, "rewind") != 0 &&
 	    !rejoin_is_to_copy(it))
-		return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-					"--method takes rewind, copy or "
-					"overwrite, not '%.40s'",
-					method);
+		return VOUCH_FAIL(it, ARGUMENT,
+				  "--method takes rewind, copy or "
+				  "overwrite, not '%.40s'",
+				  method);
 	if (!can)
 		(void)vouch__error_set(
 			&why, VOUCH_E_STATE, "%s",
@@ -83,8 +83,8 @@ static enum vouch_error_code program_choose(struct rejoin_run *it)
 			      it->deadline, &why) == VOUCH_YES;
 	it->rewind = can && !rejoin_is_to_copy(it);
 	if (!it->rewind && strcmp(method, "rewind") == 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"pg_rewind cannot be used: %s. To re-clone the node, "
 			"run on %s: vouch rejoin --method=copy",
 			why.text, it->config->node);

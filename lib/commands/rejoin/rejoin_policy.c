@@ -15,14 +15,13 @@ static enum vouch_error_code ban_check(struct rejoin_run *it)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, resource);
 
-	VOUCH_TRY(it->context.cluster_ops->resource_observe(
-		it->context.cluster, vouch__deadline_in(REJOIN_QUERY_MS),
-		resource, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, resource_observe,
+				vouch__deadline_in(REJOIN_QUERY_MS), resource));
 	VOUCH_EACH (node, resource->nodes, resource->count)
 		if (strcmp(node->name, it->config->node) == 0 &&
 		    vouch__starts_with(node->obstacle.name, "cli-"))
-			return vouch__error_set(
-				&it->error, VOUCH_E_STATE,
+			return VOUCH_FAIL(
+				it, STATE,
 				"a rejoin would remove the constraint %s",
 				node->obstacle.name);
 	return VOUCH_OK;
@@ -32,8 +31,8 @@ static enum vouch_error_code room_check(struct rejoin_run *it)
 {
 	if (!rejoin_gives_up_copy(it) || it->standby)
 		return VOUCH_OK;
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return VOUCH_FAIL(
+		it, STATE,
 		"there is no room for both the old and the new data directory, "
 		"and only %s has another copy: %s. Free some disk space, or "
 		"run on %s: vouch rejoin",
@@ -47,8 +46,8 @@ enum vouch_error_code rejoin_policy_check(struct rejoin_run *it)
 	    vouch__rejoin_is_by_policy(it->config))
 		return VOUCH_OK;
 	if (impact_confirm(&it->impact, it->call, &it->error) != VOUCH_OK)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"a rejoin would also destroy replication slots or "
 			"files. To list them, run: vouch rejoin --dry-run");
 	VOUCH_TRY(room_check(it));

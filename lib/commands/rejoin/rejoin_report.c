@@ -51,8 +51,8 @@ enum vouch_error_code rejoin_branch_read(struct rejoin_run *it)
 		vouch__call_warn(it->call, "%s", why.text);
 		return VOUCH_OK;
 	}
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return VOUCH_FAIL(
+		it, STATE,
 		"could not list the commits that only %s has: %.200s (P6-S1). "
 		"To keep the whole data directory instead, add "
 		"--keep=DIRECTORY",
@@ -360,8 +360,8 @@ enum vouch_error_code rejoin_report_keep(void *state)
 		it->deadline = vouch__deadline_in(REJOIN_QUERY_MS);
 		return VOUCH_OK;
 	}
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return VOUCH_FAIL(
+		it, STATE,
 		"could not save the commits that only %s has in %.100s: %.200s "
 		"(P6-S1). Add --report=DIRECTORY, with free space and writable "
 		"by %s",

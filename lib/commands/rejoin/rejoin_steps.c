@@ -134,8 +134,8 @@ static enum vouch_error_code retire(void *state)
 	}
 	VOUCH_TRY(past_settle(it));
 	if (rejoin_gives_up_copy(it) && it->standby && !rejoin_standby_find(it))
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"%s or %s no longer responds with a complete copy "
 			"(P6-S1). Run the same command again",
 			rejoin_primary(it)->name, it->standby->name);
@@ -355,12 +355,11 @@ static enum vouch_error_code swap_resume(struct rejoin_run *it)
 	VOUCH_OWNED_JSON(places) = vouch__rejoin_places(it->config);
 
 	if (!places)
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not read %s/rejoin",
-					it->config->state_dir);
+		return VOUCH_FAIL(it, IO, "could not read %s/rejoin",
+				  it->config->state_dir);
 	if (it->options->keep && vouch__path_find(it->options->keep) != 0)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"an interrupted rejoin has begun to replace the old "
 			"data directory, so --keep cannot save that directory. "
 			"To finish the rejoin, run: vouch rejoin");

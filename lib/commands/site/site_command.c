@@ -5,11 +5,11 @@
 
 enum vouch_error_code site_unknown(struct site_run *it)
 {
-	return vouch__error_set(&it->error, VOUCH_E_ARGUMENT,
-				"site '%.64s' does not exist. This is site %s, "
-				"and the other site is %s",
-				it->argument, it->view.sites.own,
-				it->view.sites.other);
+	return VOUCH_FAIL(it, ARGUMENT,
+			  "site '%.64s' does not exist. This is site %s, "
+			  "and the other site is %s",
+			  it->argument, it->view.sites.own,
+			  it->view.sites.other);
 }
 
 static const struct verb {

@@ -29,8 +29,7 @@ static enum vouch_error_code saved_cibs_outdate(struct site_run *it)
 
 	if (!it->context.cluster)
 		return cluster_is_silent(it->config, &it->error);
-	return it->context.cluster_ops->site_request_settle(
-		it->context.cluster, site_soon(), 1, text, &it->error);
+	return VOUCH_CLUSTER(it, site_request_settle, site_soon(), 1, text);
 }
 
 /* A grant must be in a journal before it loses its prompt. */
@@ -56,8 +55,7 @@ static enum vouch_error_code site_intent_begin(struct site_run *it, int *lock)
 	request.generation = generation.now + 1;
 	if (getrandom(&request.intent, sizeof(request.intent), 0) !=
 	    (ssize_t)sizeof(request.intent))
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not generate a random ID: %m");
+		return VOUCH_FAIL(it, IO, "could not generate a random ID: %m");
 	request.intent = (request.intent & VOUCH_SITE_ID_MASK) | 1;
 	memcpy(request.confirming, it->config->node, VOUCH_NAME_SIZE);
 	VOUCH_TRY(site_request_write(it, &request));
@@ -250,8 +248,8 @@ static enum vouch_error_code recheck(struct site_run *it,
 	if (epoch != it->view.standing.epoch || !site_intent_is_own(it) ||
 	    (site_follows(&it->view) &&
 	     loss->lsn != it->view.answers[it->view.here].position))
-		return vouch__error_set(
-			&it->error, VOUCH_E_CONFLICT,
+		return VOUCH_FAIL(
+			it, CONFLICT,
 			"the state of the sites changed during the prompt, so "
 			"your confirmation was not applied. Run: vouch status");
 	return VOUCH_OK;

@@ -39,8 +39,8 @@ enum vouch_error_code site_primary_await(void *state)
 			    it->config->name);
 	while (site_own_primary(view) == view->both.member_count) {
 		if (!vouch__progress_wait(&wait, POLL_MS))
-			return vouch__error_set(
-				&it->error, VOUCH_E_TIMEOUT,
+			return VOUCH_FAIL(
+				it, TIMEOUT,
 				"site %s has not promoted a node yet. To see "
 				"why, on one of its nodes, run: vouch status",
 				view->sites.own);
@@ -151,8 +151,8 @@ static enum vouch_error_code outcome_await(struct site_run *it, int at_other)
 		if (!vouch__wait(patience, POLL_MS))
 			return code != VOUCH_OK
 				       ? code
-				       : vouch__error_set(
-						 &it->error, VOUCH_E_TIMEOUT,
+				       : VOUCH_FAIL(
+						 it, TIMEOUT,
 						 "site %s has not taken over "
 						 "yet. To see the progress of "
 						 "the move, run: vouch status",
@@ -450,10 +450,10 @@ static enum vouch_error_code seal_write(void *state)
 	VOUCH_TRY(site_notice_sign(it->config, &it->notice, text, &it->error));
 	if (ftruncate(file->fd, 0) != 0 || dprintf(file->fd, "%s", text) < 0 ||
 	    fsync(file->fd) != 0)
-		return vouch__error_set(&it->error, VOUCH_E_IO,
-					"could not write file %.300s: %s. "
-					"Repeat the command with another file",
-					file->path, strerror(errno));
+		return VOUCH_FAIL(it, IO,
+				  "could not write file %.300s: %s. "
+				  "Repeat the command with another file",
+				  file->path, strerror(errno));
 	return VOUCH_OK;
 }
 

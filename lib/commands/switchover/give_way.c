@@ -58,13 +58,12 @@ static enum vouch_error_code request(struct vouch_context *context,
 {
 	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
 
-	VOUCH_TRY(context->cluster_ops->primary_ban(
-		context->cluster, deadline, snapshot->holder, lasts_ms, error));
+	VOUCH_TRY(VOUCH_MANAGER(context, primary_ban, deadline,
+				snapshot->holder, lasts_ms, error));
 	if (snapshot->holds_authority)
 		return VOUCH_OK;
-	return context->cluster_ops->primary_want(context->cluster, deadline,
-						  snapshot->config->node,
-						  lasts_ms, error);
+	return VOUCH_MANAGER(context, primary_want, deadline,
+			     snapshot->config->node, lasts_ms, error);
 }
 
 /* The snapshot takes seconds, in which another standby may have asked. That
@@ -76,9 +75,8 @@ static int is_still_due(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_deadline deadline = vouch__deadline_in(QUERY_MS);
 
-	if (context->cluster_ops->resource_observe(context->cluster, deadline,
-						   resource,
-						   VOUCH_IGNORED) != VOUCH_OK)
+	if (VOUCH_MANAGER(context, resource_observe, deadline, resource,
+			  VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	VOUCH_EACH (node, resource->nodes, resource->count)
 		if (node->gives_way &&
@@ -86,9 +84,7 @@ static int is_still_due(struct vouch_context *context,
 			return 0;
 	return vouch__granted_read(context, deadline, granted, VOUCH_IGNORED) ==
 		       VOUCH_OK &&
-	       vouch__granted_epoch(granted->grants, granted->count,
-				    VOUCH_GRANTED_STANDING) <=
-		       snapshot->newest_epoch;
+	       VOUCH_LAST_EPOCH(granted, STANDING) <= snapshot->newest_epoch;
 }
 
 static enum vouch_error_code replace(const struct vouch_call *call,

@@ -112,13 +112,13 @@ static enum vouch_error_code missing_report(struct restart *it,
 					    name_of(it, i));
 	}
 	if (code != VOUCH_OK)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"the server on %s is not responding as a standby. To "
 			"see why, run: vouch status",
 			name_of(it, missing));
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return VOUCH_FAIL(
+		it, STATE,
 		"the server on %s is not responding as a standby, and 'vouch "
 		"status' shows why. To restart only the other servers, run: %s",
 		name_of(it, missing), command);
@@ -177,8 +177,8 @@ static enum vouch_error_code cluster_check(struct restart *it)
 	char waiter[VOUCH_TEXT_SIZE];
 
 	if (!it->context.cluster_ops)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"Pacemaker does not manage %s, so you must restart "
 			"each server on its own node. On each node, run: vouch "
 			"stop && vouch start",
@@ -197,8 +197,8 @@ static enum vouch_error_code cluster_check(struct restart *it)
 		if (strcmp(name_of(it, i), it->config->node) == 0)
 			it->primary = i;
 	if (it->primary == it->config->member_count)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"%s has no primary. To see why, run: vouch status",
 			it->config->name);
 	vouch__call_unchanged(it->call, "%s is the primary.",
@@ -365,8 +365,8 @@ static void ended_at(struct restart *it, uint32_t at)
 static enum vouch_error_code too_late(struct restart *it, uint32_t i,
 				      const char *what)
 {
-	return vouch__error_set(
-		&it->error, VOUCH_E_TIMEOUT,
+	return VOUCH_FAIL(
+		it, TIMEOUT,
 		"the server on %s %s. To see its state, run: vouch status",
 		name_of(it, i), what);
 }
@@ -417,16 +417,16 @@ static enum vouch_error_code down_report(struct restart *it, uint32_t i,
 					 const struct vouch_down *down)
 {
 	return down->fix[0] != '\0'
-		       ? vouch__error_set(&it->error, VOUCH_E_STATE,
-					  "the server on %s is down: %s. To "
-					  "fix this, run on %s: %s",
-					  name_of(it, i), down->why,
-					  name_of(it, i), down->fix)
-		       : vouch__error_set(&it->error, VOUCH_E_STATE,
-					  "the server on %s is down: %s. The "
-					  "server starts automatically once "
-					  "you have fixed this",
-					  name_of(it, i), down->why);
+		       ? VOUCH_FAIL(it, STATE,
+				    "the server on %s is down: %s. To "
+				    "fix this, run on %s: %s",
+				    name_of(it, i), down->why, name_of(it, i),
+				    down->fix)
+		       : VOUCH_FAIL(it, STATE,
+				    "the server on %s is down: %s. The "
+				    "server starts automatically once "
+				    "you have fixed this",
+				    name_of(it, i), down->why);
 }
 
 /* Fails at once if the server cannot start, for example because of its
@@ -437,10 +437,7 @@ static enum vouch_error_code start_check(struct restart *it, uint32_t i)
 	struct vouch_cluster_node node;
 	struct vouch_down down;
 
-	if (it->context.cluster_ops->notes_observe(it->context.cluster,
-						   it->wait.deadline, published,
-						   VOUCH_IGNORED) != VOUCH_OK)
-		published->count = 0;
+	(void)vouch__notes_read(&it->context, it->wait.deadline, published);
 	vouch__down_parse(vouch__published_by(published, name_of(it, i)),
 			  &down);
 	if (down.condition == VOUCH_PRESENT)
@@ -449,8 +446,8 @@ static enum vouch_error_code start_check(struct restart *it, uint32_t i)
 			&it->error) == VOUCH_OK &&
 	    node.operations.last == VOUCH_OP_START &&
 	    node.operations.last_result == VOUCH_RESULT_FAILED)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"the server on %s failed to start, and 'crm_mon -1' "
 			"shows why. After you have fixed the cause, run: "
 			"crm_resource --cleanup --resource %s --node %s",
@@ -549,9 +546,7 @@ static enum vouch_error_code server_restart(struct restart *it, uint32_t i)
 	VOUCH_TRY(answer_await(it, i, &before));
 	/* A cleanup can still remove the record before the report arrives. */
 	VOUCH_TRY(record_await(it, i, is_on_record));
-	VOUCH_TRY(it->context.cluster_ops->restart(it->context.cluster,
-						   it->wait.deadline,
-						   member->name, &it->error));
+	VOUCH_TRY(VOUCH_CLUSTER(it, restart, it->wait.deadline, member->name));
 	code = new_run_await(it, i, before.began);
 	/* Clearing the failure would interrupt a start that is not complete. */
 	if (code == VOUCH_OK)
@@ -628,8 +623,8 @@ static enum vouch_error_code in_place_restart(struct restart *it)
 	while (it->primary == it->config->member_count &&
 	       vouch__progress_wait(&it->wait, VOUCH_POLL_MS));
 	if (it->primary == it->config->member_count)
-		return vouch__error_set(
-			&it->error, VOUCH_E_TIMEOUT,
+		return VOUCH_FAIL(
+			it, TIMEOUT,
 			"%s has no primary yet. To see why, run: vouch status",
 			it->config->name);
 	for (uint32_t i = 0; i < it->config->member_count; i++)

@@ -88,10 +88,10 @@ static enum vouch_error_code primary_missing(struct switchover *it)
 {
 	vouch__call_unchanged(it->call, "%s has no primary now.",
 			      it->config->name);
-	return vouch__error_set(&it->error, VOUCH_E_STATE,
-				"a switchover requires a running primary. To "
-				"see why there is no primary, run: vouch "
-				"status");
+	return VOUCH_FAIL(it, STATE,
+			  "a switchover requires a running primary. To "
+			  "see why there is no primary, run: vouch "
+			  "status");
 }
 
 static uint64_t unreplayed(const struct switchover *it)
@@ -114,8 +114,8 @@ static enum vouch_error_code replay_await(struct switchover *it)
 			it->call, "waiting for the standby to replay its WAL");
 	while (unreplayed(it) > BEHIND_MAX) {
 		if (!vouch__wait(patience, VOUCH_SLOW_POLL_MS))
-			return vouch__error_set(
-				&it->error, VOUCH_E_STATE,
+			return VOUCH_FAIL(
+				it, STATE,
 				"%s still has %" PRIu64 " MB of WAL to replay, "
 				"and clients could not write until then. Wait, "
 				"or remove what delays replay on that node: a "
@@ -135,19 +135,19 @@ static enum vouch_error_code target_check(struct switchover *it)
 	if (target->in_recovery == VOUCH_YES && replay_await(it) != VOUCH_OK)
 		return it->error.code;
 	if (target->condition != VOUCH_PRESENT)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"PostgreSQL on %s does not respond. To "
-					"see why, run: vouch status",
-					it->to);
+		return VOUCH_FAIL(it, STATE,
+				  "PostgreSQL on %s does not respond. To "
+				  "see why, run: vouch status",
+				  it->to);
 	if (target->in_recovery != VOUCH_YES)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"PostgreSQL on %s is not a standby. To "
-					"see its state, run: vouch status",
-					it->to);
+		return VOUCH_FAIL(it, STATE,
+				  "PostgreSQL on %s is not a standby. To "
+				  "see its state, run: vouch status",
+				  it->to);
 	if (behind(it) <= BEHIND_MAX)
 		return VOUCH_OK;
-	return vouch__error_set(
-		&it->error, VOUCH_E_STATE,
+	return VOUCH_FAIL(
+		it, STATE,
 		"%s has not received %" PRIu64 " MB of WAL, and clients could "
 		"not write until it has. Wait until the standby catches up. To "
 		"see its lag, run: vouch status",
@@ -203,12 +203,12 @@ static enum vouch_error_code unreached_check(struct switchover *it)
 	vouch__call_unchanged(it->call, "%s is the primary.", it->from);
 	if (target->ready == VOUCH_YES)
 		return VOUCH_OK;
-	return vouch__error_set(&it->error, VOUCH_E_STATE,
-				"%s receives no WAL from %s, and could not be "
-				"promoted. %s%sTo see more, run on %s: vouch "
-				"status",
-				it->to, it->from, target->why,
-				target->why[0] ? " " : "", it->to);
+	return VOUCH_FAIL(it, STATE,
+			  "%s receives no WAL from %s, and could not be "
+			  "promoted. %s%sTo see more, run on %s: vouch "
+			  "status",
+			  it->to, it->from, target->why,
+			  target->why[0] ? " " : "", it->to);
 }
 
 static enum vouch_error_code members_check(struct switchover *it)
@@ -255,16 +255,16 @@ static enum vouch_error_code
 still_refused(struct switchover *it, const struct vouch_cluster_node *node)
 {
 	if (promotion_failed(node))
-		return vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
-					"Pacemaker still shows an earlier "
-					"failed promotion of %s. To see what "
-					"Pacemaker is doing, run: crm_mon -1",
-					it->to);
-	return vouch__error_set(&it->error, VOUCH_E_STATE,
-				"an earlier promotion of %s was vetoed, and "
-				"the node still cannot be promoted. To see "
-				"why, run on %s: vouch check",
-				it->to, it->to);
+		return VOUCH_FAIL(it, TIMEOUT,
+				  "Pacemaker still shows an earlier "
+				  "failed promotion of %s. To see what "
+				  "Pacemaker is doing, run: crm_mon -1",
+				  it->to);
+	return VOUCH_FAIL(it, STATE,
+			  "an earlier promotion of %s was vetoed, and "
+			  "the node still cannot be promoted. To see "
+			  "why, run on %s: vouch check",
+			  it->to, it->to);
 }
 
 /* A constraint that forbids the promotion, or that stops the primary's
@@ -272,8 +272,8 @@ still_refused(struct switchover *it, const struct vouch_cluster_node *node)
  * cannot be run, the switchover itself shows such a constraint. */
 static enum vouch_error_code simulate(struct switchover *it)
 {
-	enum vouch_error_code code = it->context.cluster_ops->primary_simulate(
-		it->context.cluster, it->deadline, it->to, &it->error);
+	enum vouch_error_code code =
+		VOUCH_CLUSTER(it, primary_simulate, it->deadline, it->to);
 
 	if (code == VOUCH_E_STATE)
 		return code;
@@ -297,20 +297,20 @@ static enum vouch_error_code cluster_check(struct switchover *it)
 
 	VOUCH_TRY(node_find(it, &node));
 	if (node.online != VOUCH_YES)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"%s is not online in Pacemaker. To see "
-					"the state of the cluster, run: "
-					"crm_mon -1",
-					it->to);
+		return VOUCH_FAIL(it, STATE,
+				  "%s is not online in Pacemaker. To see "
+				  "the state of the cluster, run: "
+				  "crm_mon -1",
+				  it->to);
 	/* No node could be promoted, not even the former primary (P6-A1). */
 	if (node.operations.condition == VOUCH_PRESENT &&
 	    node.operations.in_flight == VOUCH_UNKNOWN)
-		return vouch__error_set(&it->error, VOUCH_E_STATE,
-					"with record-pending=false, vouch "
-					"could not prove that %s stays "
-					"stopped. To see how to fix this, run: "
-					"vouch doctor",
-					it->from);
+		return VOUCH_FAIL(it, STATE,
+				  "with record-pending=false, vouch "
+				  "could not prove that %s stays "
+				  "stopped. To see how to fix this, run: "
+				  "vouch doctor",
+				  it->from);
 	VOUCH_TRY(witnesses_check(it));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
 				   it->to, &it->error));
@@ -475,8 +475,8 @@ static enum vouch_error_code refusal_forget(struct switchover *it)
 
 	VOUCH_TRY(node_find(it, &wait.node));
 	if (promotion_failed(&wait.node))
-		VOUCH_TRY(it->context.cluster_ops->refusal_forget(
-			it->context.cluster, it->deadline, it->to, &it->error));
+		VOUCH_TRY(VOUCH_CLUSTER(it, refusal_forget, it->deadline,
+					it->to));
 	if (is_eligible(&wait.node))
 		return VOUCH_OK;
 	answer = vouch__node_await(&it->context, &wait, &it->error);
@@ -513,17 +513,16 @@ static enum vouch_error_code probe_await(struct switchover *it, uint32_t i)
 	if (i == it->to_at) {
 		VOUCH_TRY(node_find(it, &wait.node));
 		if (wait.node.promotion_failed)
-			VOUCH_TRY(it->context.cluster_ops->refusal_forget(
-				it->context.cluster, it->deadline, it->to,
-				&it->error));
+			VOUCH_TRY(VOUCH_CLUSTER(it, refusal_forget,
+						it->deadline, it->to));
 	}
 	answer = vouch__node_await(&it->context, &wait, &it->error);
 	if (answer == VOUCH_NO)
-		return vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
-					"Pacemaker has not yet probed the "
-					"resource on %s. To see what Pacemaker "
-					"is doing, run: crm_mon -1",
-					wait.name);
+		return VOUCH_FAIL(it, TIMEOUT,
+				  "Pacemaker has not yet probed the "
+				  "resource on %s. To see what Pacemaker "
+				  "is doing, run: crm_mon -1",
+				  wait.name);
 	if (answer != VOUCH_YES)
 		return it->error.code;
 	/* Pacemaker records a reload as a start. */
@@ -574,15 +573,13 @@ static enum vouch_error_code request(void *state)
 	/* Only a stopped server is excluded without its response (P6-A1). */
 	it->stopped = it->is_unreached;
 	if (it->is_unreached) {
-		VOUCH_TRY(it->context.cluster_ops->primary_ban(
-			it->context.cluster, it->deadline, it->from,
-			vouch__deadline_left_ms(it->deadline), &it->error));
+		VOUCH_TRY(VOUCH_CLUSTER(it, primary_ban, it->deadline, it->from,
+					vouch__deadline_left_ms(it->deadline)));
 		vouch__call_changed(it->call, "%s has no primary yet.",
 				    it->config->name);
 	}
-	return it->context.cluster_ops->primary_want(
-		it->context.cluster, it->deadline, it->to,
-		vouch__deadline_left_ms(it->deadline), &it->error);
+	return VOUCH_CLUSTER(it, primary_want, it->deadline, it->to,
+			     vouch__deadline_left_ms(it->deadline));
 }
 
 static int is_at_work(struct switchover *it, const char *name)
@@ -629,11 +626,11 @@ static enum vouch_error_code not_promoted(struct switchover *it)
 	char why[VOUCH_TEXT_SIZE];
 
 	member_refusal(&it->context, it->end, it->to, why);
-	return vouch__error_set(&it->error, VOUCH_E_STATE,
-				"%s was not promoted%s%s. To see %s, run on "
-				"%s: vouch explain",
-				it->to, why[0] ? ": " : "", why,
-				why[0] ? "more" : "why", it->to);
+	return VOUCH_FAIL(it, STATE,
+			  "%s was not promoted%s%s. To see %s, run on "
+			  "%s: vouch explain",
+			  it->to, why[0] ? ": " : "", why,
+			  why[0] ? "more" : "why", it->to);
 }
 
 /* Returns true if the switchover has succeeded or failed. A promotion is
@@ -746,11 +743,11 @@ static enum vouch_error_code outcome_await(void *state)
 		}
 		(void)vouch__wait(it->deadline, VOUCH_POLL_MS);
 	}
-	return vouch__error_set(&it->error, VOUCH_E_TIMEOUT,
-				"the switchover was requested, but %s is not "
-				"the primary yet. To see the progress, run: "
-				"vouch status",
-				it->to);
+	return VOUCH_FAIL(it, TIMEOUT,
+			  "the switchover was requested, but %s is not "
+			  "the primary yet. To see the progress, run: "
+			  "vouch status",
+			  it->to);
 }
 
 /* Only this node knows who asked, and every node's history shows it (P6-O2). */
@@ -843,8 +840,8 @@ static enum vouch_error_code run(struct switchover *it)
 	enum vouch_error_code code = VOUCH_OK;
 
 	if (!it->context.cluster_ops)
-		return vouch__error_set(
-			&it->error, VOUCH_E_STATE,
+		return VOUCH_FAIL(
+			it, STATE,
 			"Pacemaker does not manage %s, so a switchover takes "
 			"two steps. First stop the primary with 'vouch stop' "
 			"on its node. Then run on %s: vouch promote",

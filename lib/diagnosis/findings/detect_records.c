@@ -327,12 +327,11 @@ static void writer_say(struct detection *it, struct json_object *writer)
 int detect_asynchronous_writers(struct detection *it)
 {
 	const struct vouch_writers *writers = &it->snapshot->writers;
-	struct json_object *list = vouch__writers_at(writers, NULL);
-	const size_t count = list ? json_object_array_length(list) : 0;
+	VOUCH_OWNED_JSON(list) = vouch__writers_at(writers, NULL);
+	const size_t count = vouch__json_length(list);
 
 	for (size_t i = 0; i < count && i < SHOWN_MAX; i++)
 		writer_say(it, json_object_array_get_idx(list, i));
-	json_object_put(list);
 	if (count > SHOWN_MAX) {
 		say(it,
 		    "%zu more writers do not wait for a standby. To list them, "

@@ -582,8 +582,7 @@ int detect_just_lost(struct detection *it)
 
 static int is_replaying(const struct vouch_probe *probe)
 {
-	return probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_YES &&
+	return vouch__probe_is_standby(probe) &&
 	       probe->received_lsn > probe->replayed_lsn;
 }
 

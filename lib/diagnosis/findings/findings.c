@@ -364,8 +364,7 @@ int is_manager_idle(const struct look *snapshot)
 
 int is_standby(const struct look *snapshot, uint32_t member)
 {
-	return snapshot->probes[member].condition == VOUCH_PRESENT &&
-	       snapshot->probes[member].in_recovery == VOUCH_YES;
+	return vouch__probe_is_standby(&snapshot->probes[member]);
 }
 
 const struct vouch_view *cluster_view(const struct look *snapshot)

@@ -68,9 +68,9 @@ vouch__record_grant(struct vouch_journal *journal,
 	struct vouch_cluster_grant named = *grant;
 
 	if (grant->history.id == 0 && grant->outcome != VOUCH_GRANT_OPEN)
-		VOUCH_TRY(vouch__journal_visit_standing(
-			journal, VOUCH_RECORD_GRANT, history_visit, &named,
-			error));
+		VOUCH_TRY(vouch__journal_visit_types(
+			journal, VOUCH_LIST(VOUCH_RECORD_GRANT), 1,
+			history_visit, &named, error));
 	VOUCH_TRY(grant_append(journal, &named, error));
 	return grant->outcome == VOUCH_GRANT_VOID ? grants_renew(journal, error)
 						  : VOUCH_OK;
@@ -131,8 +131,9 @@ enum vouch_error_code vouch__records_grants(struct vouch_journal *journal,
 	struct grant_search search = { grants, 0, *count, 0 };
 
 	*count = 0;
-	VOUCH_TRY(vouch__journal_visit_standing(journal, VOUCH_RECORD_GRANT,
-						grant_visit, &search, error));
+	VOUCH_TRY(vouch__journal_visit_types(journal,
+					     VOUCH_LIST(VOUCH_RECORD_GRANT), 1,
+					     grant_visit, &search, error));
 	if (search.malformed)
 		return vouch__error_set(
 			error, VOUCH_E_CORRUPT,
@@ -208,8 +209,8 @@ enum vouch_error_code vouch__records_seal(struct vouch_journal *journal,
 	struct stored_seal stored;
 
 	memset(seal, 0, sizeof(*seal));
-	VOUCH_TRY(vouch__journal_find_standing(journal, VOUCH_RECORD_SEAL, NULL,
-					       NULL, &record, error));
+	VOUCH_TRY(vouch__journal_find_standing(journal, VOUCH_RECORD_SEAL,
+					       &record, error));
 	VOUCH_TRY(
 		vouch__format_check(record, "the journal's last seal", error));
 	if (vouch__shape_get(&seal_shape, record, &stored, NULL) == VOUCH_OK &&
@@ -271,6 +272,22 @@ vouch__granted_last(const struct vouch_cluster_grant *grants, uint32_t count,
 	return last;
 }
 
+enum vouch_error_code vouch__records_standing(struct vouch_journal *journal,
+					      struct vouch_cluster_grant *grant,
+					      struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_cluster_grant, grants, VOUCH_GRANTS_MAX);
+	const struct vouch_cluster_grant *last;
+	uint32_t count = VOUCH_GRANTS_MAX;
+
+	memset(grant, 0, sizeof(*grant));
+	VOUCH_TRY(vouch__records_grants(journal, grants, &count, error));
+	last = vouch__granted_last(grants, count, VOUCH_GRANTED_STANDING);
+	if (last)
+		*grant = *last;
+	return VOUCH_OK;
+}
+
 uint64_t vouch__granted_epoch(const struct vouch_cluster_grant *grants,
 			      uint32_t count, enum vouch_granted_which which)
 {
@@ -295,8 +312,8 @@ static enum vouch_error_code cluster_read(struct vouch_context *context,
 					"there is no connection to Pacemaker. "
 					"Run this command as root, on a node "
 					"where Pacemaker is running");
-	code = context->cluster_ops->grants_observe(
-		context->cluster, deadline, granted->grants, &count, error);
+	code = VOUCH_MANAGER(context, grants_observe, deadline, granted->grants,
+			     &count, error);
 	granted->count = code == VOUCH_OK ? count : 0;
 	return code;
 }

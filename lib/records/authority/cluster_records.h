@@ -160,6 +160,15 @@ vouch__granted_last(const struct vouch_cluster_grant *grants, uint32_t count,
 /* Its epoch; 0: none. */
 uint64_t vouch__granted_epoch(const struct vouch_cluster_grant *grants,
 			      uint32_t count, enum vouch_granted_which which);
+/* The same for a structure that has the members `grants` and `count`. */
+#define VOUCH_LAST_GRANT(of, which)                                            \
+	vouch__granted_last((of)->grants, (of)->count, VOUCH_GRANTED_##which)
+#define VOUCH_LAST_EPOCH(of, which)                                            \
+	vouch__granted_epoch((of)->grants, (of)->count, VOUCH_GRANTED_##which)
+/* Reads the journal's newest standing grant. Epoch 0: none, or an error. */
+enum vouch_error_code vouch__records_standing(struct vouch_journal *journal,
+					      struct vouch_cluster_grant *grant,
+					      struct vouch_error *error);
 
 /* What the journal and the cluster have, several of one epoch among them. */
 struct vouch_granted {

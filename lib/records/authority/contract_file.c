@@ -74,15 +74,15 @@ vouch__contract_file_write(const struct vouch_config *config,
 
 enum vouch_error_code
 vouch__contract_change_read(const struct vouch_config *config,
-			    struct vouch_contract_change *change,
-			    struct vouch_error *error)
+			    struct vouch_contract_change *change)
 {
-	enum vouch_error_code code = vouch__contract_file_read(
-		config, VOUCH_FILE_CONTRACT_CHANGE, &change->terms, error);
+	enum vouch_error_code code =
+		vouch__contract_file_read(config, VOUCH_FILE_CONTRACT_CHANGE,
+					  &change->terms, VOUCH_IGNORED);
 
 	if (code == VOUCH_OK)
 		code = vouch__state_load(config, VOUCH_FILE_CONTRACT_CHANGE,
-					 &shape, change, error);
+					 &shape, change, VOUCH_IGNORED);
 	if (code != VOUCH_OK)
 		memset(change, 0, sizeof(*change));
 	return code;
@@ -100,13 +100,6 @@ vouch__contract_change_write(const struct vouch_config *config,
 	VOUCH_TRY(vouch__terms_check(config, &change->terms, error));
 	return vouch__state_store(config, VOUCH_FILE_CONTRACT_CHANGE, &shape,
 				  change, error);
-}
-
-enum vouch_error_code
-vouch__contract_change_remove(const struct vouch_config *config,
-			      struct vouch_error *error)
-{
-	return vouch__state_remove(config, VOUCH_FILE_CONTRACT_CHANGE, error);
 }
 
 /* --- live changes --------------------------------------------------------- */

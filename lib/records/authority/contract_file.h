@@ -33,15 +33,11 @@ struct vouch_contract_change {
 /* The wish. VOUCH_E_NOT_FOUND: there is none. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__contract_change_read(const struct vouch_config *config,
-			    struct vouch_contract_change *change,
-			    struct vouch_error *error);
+			    struct vouch_contract_change *change);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__contract_change_write(const struct vouch_config *config,
 			     const struct vouch_contract_change *change,
 			     struct vouch_error *error);
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__contract_change_remove(const struct vouch_config *config,
-			      struct vouch_error *error);
 
 /* What the file "contract" records of live changes. A start resets it. */
 struct vouch_live_contract {

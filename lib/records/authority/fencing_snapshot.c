@@ -366,7 +366,7 @@ enum vouch_error_code vouch__records_snapshot(struct vouch_journal *journal,
 
 	memset(snapshot, 0, sizeof(*snapshot));
 	code = vouch__journal_find_standing(journal, VOUCH_RECORD_SNAPSHOT,
-					    NULL, NULL, &record, error);
+					    &record, error);
 	if (code == VOUCH_E_NOT_FOUND)
 		return VOUCH_OK;
 	VOUCH_TRY(code);
@@ -390,10 +390,8 @@ static int has_time(const struct vouch_snapshot *snapshot,
 
 	time_text(&history->entries[at], text);
 	for (size_t i = 0; i < vouch__json_length(snapshot->times); i++) {
-		const char *time = json_object_get_string(
-			json_object_array_get_idx(snapshot->times, i));
-		const char *id = json_object_get_string(
-			json_object_array_get_idx(snapshot->ids, i));
+		const char *time = vouch__json_text_at(snapshot->times, i);
+		const char *id = vouch__json_text_at(snapshot->ids, i);
 
 		if (strcmp(time, text) == 0 &&
 		    is_same_kind(id, history->ids[at].text))
@@ -481,8 +479,7 @@ int vouch__holder_is_seen(struct vouch_context *context,
 	return member && !is_cut_off(context, member, deadline) &&
 	       context->engine->probe(context->config, member, deadline, probe,
 				      VOUCH_IGNORED) == VOUCH_OK &&
-	       probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_NO && probe->epoch == grant->epoch &&
+	       member_is_writable(probe) && probe->epoch == grant->epoch &&
 	       probe->timeline == probe->epoch_timeline &&
 	       strcmp(probe->incarnation, grant->incarnation) == 0;
 }
@@ -525,12 +522,6 @@ int vouch__snapshot_is_due(const struct vouch_config *config)
 	return strcmp(config->manager, "none") != 0 &&
 	       vouch__state_is_older(config, VOUCH_FILE_ASKED,
 				     VOUCH_SNAPSHOT_EVERY_S);
-}
-
-enum vouch_error_code vouch__snapshot_asked(const struct vouch_config *config,
-					    struct vouch_error *error)
-{
-	return vouch__state_note_since(config, VOUCH_FILE_ASKED, error);
 }
 
 /* --- the candidate of a promotion ----------------------------------------- */

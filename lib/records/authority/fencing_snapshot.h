@@ -46,10 +46,6 @@ vouch__snapshot_doubt(struct vouch_context *context, enum vouch_answer watchdog,
  * manager, no check is ever due. */
 enum { VOUCH_SNAPSHOT_EVERY_S = 60 };
 int vouch__snapshot_is_due(const struct vouch_config *config);
-/* Records that the fencing history is being checked now. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__snapshot_asked(const struct vouch_config *config,
-		      struct vouch_error *error);
 
 /* --- the candidate of a promotion ----------------------------------------- */
 

@@ -55,14 +55,12 @@ static enum vouch_error_code machine_read(char machine[VOUCH_NAME_SIZE],
 {
 	static const char *const paths[] = { "/etc/machine-id",
 					     "/var/lib/dbus/machine-id" };
-	ssize_t got;
-	int fd;
 
 	for (size_t i = 0; i < VOUCH_COUNT(paths); i++) {
-		fd = open(paths[i], O_RDONLY | O_CLOEXEC);
-		got = fd >= 0 ? read(fd, machine, VOUCH_NAME_SIZE - 1) : -1;
-		if (fd >= 0)
-			(void)close(fd);
+		VOUCH_OWNED_FD(fd) = open(paths[i], O_RDONLY | O_CLOEXEC);
+		ssize_t got =
+			fd >= 0 ? read(fd, machine, VOUCH_NAME_SIZE - 1) : -1;
+
 		machine[got > 0 ? got : 0] = '\0';
 		machine[strcspn(machine, "\n")] = '\0';
 		if (machine[0] != '\0' && strcmp(machine, "uninitialized") != 0)
@@ -472,12 +470,12 @@ enum vouch_error_code vouch__incarnation_read(const struct vouch_config *config,
 }
 
 enum vouch_error_code vouch__former_mark_read(const struct vouch_config *config,
-			char incarnation[VOUCH_NAME_SIZE],
-			struct vouch_mark *former, struct vouch_error *error)
+					      char incarnation[VOUCH_NAME_SIZE],
+					      struct vouch_mark *former)
 {
 	struct life record;
 
-	VOUCH_TRY(life_read(config, &record, error));
+	VOUCH_TRY(life_read(config, &record, VOUCH_IGNORED));
 	memcpy(incarnation, record.incarnation, VOUCH_NAME_SIZE);
 	*former = record.former;
 	return VOUCH_OK;

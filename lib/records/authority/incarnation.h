@@ -62,7 +62,7 @@ vouch__incarnation_read(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__former_mark_read(const struct vouch_config *config,
 			char incarnation[VOUCH_NAME_SIZE],
-			struct vouch_mark *former, struct vouch_error *error);
+			struct vouch_mark *former);
 
 /* What this node has on record of one data directory. */
 struct vouch_directory_record {

@@ -140,12 +140,6 @@ enum vouch_error_code vouch__marker_write(const struct vouch_config *config,
 				  error);
 }
 
-enum vouch_error_code vouch__marker_remove(const struct vouch_config *config,
-					   struct vouch_error *error)
-{
-	return vouch__state_remove(config, VOUCH_FILE_MARKER, error);
-}
-
 /* --- whether the marker still counts -------------------------------------- */
 
 const char *vouch__marker_verdict_name(enum vouch_marker_verdict verdict)
@@ -325,8 +319,8 @@ void vouch__crashed_primary_note(struct vouch_context *context,
 	if (code == VOUCH_OK && (ended.epoch != 0 || view.quorate == VOUCH_YES))
 		code = vouch__state_store(context->config, VOUCH_FILE_ENDED,
 					  &crashed_shape, &ended, &error);
-	if (code != VOUCH_OK && context->progress)
-		context->progress(error.text);
+	if (code != VOUCH_OK)
+		vouch__standby_report(context, error.text);
 }
 
 enum vouch_error_code

@@ -55,10 +55,6 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__marker_write(const struct vouch_config *config,
 		    const struct vouch_marker *marker,
 		    struct vouch_error *error);
-/* Durable removal; a marker that is not there is success. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__marker_remove(const struct vouch_config *config,
-		     struct vouch_error *error);
 
 /* --- whether the marker still counts -------------------------------------- */
 

@@ -246,9 +246,8 @@ void vouch__overrides_clear(struct vouch_context *context,
 
 	VOUCH_EACH (override, context->words.words, context->words.count) {
 		if (override_withdraw(context, override->kind, override->node,
-				      deadline, &error) != VOUCH_OK &&
-		    context->progress)
-			context->progress(error.text);
+				      deadline, &error) != VOUCH_OK)
+			vouch__standby_report(context, error.text);
 	}
 	context->words.count = 0;
 }
@@ -332,8 +331,7 @@ enum vouch_error_code vouch__loss_record(struct vouch_context *context,
 	VOUCH_TRY(losses_file_add(context->config, loss, 1, of_node, error));
 	if (!has_cluster(context))
 		return VOUCH_OK;
-	return context->cluster_ops->loss_record(context->cluster, deadline,
-						 loss, error);
+	return VOUCH_MANAGER(context, loss_record, deadline, loss, error);
 }
 
 enum vouch_error_code vouch__losses_read(struct vouch_context *context,
@@ -346,9 +344,8 @@ enum vouch_error_code vouch__losses_read(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_losses, of_cluster);
 
 	if (!has_cluster(context) ||
-	    context->cluster_ops->losses_observe(context->cluster, deadline,
-						 of_cluster,
-						 VOUCH_IGNORED) != VOUCH_OK)
+	    VOUCH_MANAGER(context, losses_observe, deadline, of_cluster,
+			  VOUCH_IGNORED) != VOUCH_OK)
 		return code;
 	VOUCH_EACH (item, of_cluster->items, of_cluster->count)
 		if (vouch__losses_add(list, item, error) != VOUCH_OK)

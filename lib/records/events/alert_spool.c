@@ -34,9 +34,7 @@ static enum vouch_error_code failed(struct vouch_error *error, const char *name,
 				    const char *what)
 {
 	return vouch__error_set(error, VOUCH_E_IO,
-				"the alert spool of %s %s: "
-				"%s",
-				name, what, strerror(errno));
+				"the alert spool of %s %s: %m", name, what);
 }
 
 static int open_directory(int at, const char *name)
@@ -179,9 +177,7 @@ static enum vouch_error_code write_failed(struct vouch_error *error,
 					  const char *what)
 {
 	return vouch__error_set(error, VOUCH_E_IO,
-				"an alert could not be %s: "
-				"%s",
-				what, strerror(errno));
+				"an alert could not be %s: %m", what);
 }
 
 static enum vouch_error_code file_write(int spool, const char *text,

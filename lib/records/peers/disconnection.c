@@ -23,17 +23,11 @@ vouch__lost_primary_write(const struct vouch_config *config,
 				  error);
 }
 
-static enum vouch_error_code lost_read(const struct vouch_config *config,
-				       struct vouch_lost_primary *lost)
-{
-	return vouch__state_load(config, VOUCH_FILE_DISCONNECTED, &shape, lost,
-				 VOUCH_IGNORED);
-}
-
 uint64_t vouch__lost_epoch(const struct vouch_config *config)
 {
 	struct vouch_lost_primary lost;
-	const enum vouch_error_code code = lost_read(config, &lost);
+	const enum vouch_error_code code = vouch__state_load(
+		config, VOUCH_FILE_DISCONNECTED, &shape, &lost, VOUCH_IGNORED);
 
 	return code == VOUCH_OK || code == VOUCH_E_NOT_FOUND ? lost.epoch
 							     : UINT64_MAX;
@@ -53,7 +47,8 @@ vouch__disconnection_own(const struct vouch_context *context)
 	if (!context->engine || !context->engine->refuses_reads ||
 	    context->engine->follows(config, config->node) == VOUCH_UNKNOWN)
 		own.supported = VOUCH_NO;
-	else if (lost_read(config, &lost) == VOUCH_OK &&
+	else if (vouch__state_load(config, VOUCH_FILE_DISCONNECTED, &shape,
+				   &lost, VOUCH_IGNORED) == VOUCH_OK &&
 		 context->engine->follows(config, lost.node) == VOUCH_NO)
 		own.epoch = lost.epoch;
 	return own;
@@ -64,13 +59,9 @@ vouch__disconnection_own(const struct vouch_context *context)
  * outlives a downgrade. */
 static struct json_object *mark_place(struct json_object *notes)
 {
-	struct json_object *granted, *grants;
+	struct json_object *granted = json_object_object_get(notes, "granted");
 
-	if (!json_object_object_get_ex(notes, "granted", &granted) ||
-	    !json_object_object_get_ex(granted, "grants", &grants) ||
-	    !json_object_is_type(grants, json_type_array))
-		return NULL;
-	return json_object_array_get_idx(grants, 0);
+	return vouch__json_at(vouch__json_array(granted, "grants"), 0);
 }
 
 enum vouch_error_code
@@ -112,8 +103,8 @@ enum vouch_error_code vouch__disconnection_publish(
 		return VOUCH_OK;
 	if (grant)
 		VOUCH_PRINT(text, REPORT, grant->epoch, grant->incarnation);
-	return context->cluster_ops->report_set(
-		context->cluster,
+	return VOUCH_MANAGER(
+		context, report_set,
 		vouch__deadline_within(deadline, config->probe_timeout_ms),
 		VOUCH_DISCONNECTED, text, error);
 }

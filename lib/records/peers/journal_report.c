@@ -70,13 +70,11 @@ enum vouch_error_code vouch__no_journal_withdraw(struct vouch_context *context,
 	const struct vouch_deadline deadline =
 		vouch__deadline_in(context->config->probe_timeout_ms);
 
-	VOUCH_TRY(context->cluster_ops->reports_observe(
-		context->cluster, deadline, VOUCH_JOURNAL_REPORT, reports,
-		error));
+	VOUCH_TRY(VOUCH_MANAGER(context, reports_observe, deadline,
+				VOUCH_JOURNAL_REPORT, reports, error));
 	return has_no_journal(reports, context->config->node)
-		       ? context->cluster_ops->report_set(
-				 context->cluster, deadline,
-				 VOUCH_JOURNAL_REPORT, "{}", error)
+		       ? VOUCH_MANAGER(context, report_set, deadline,
+				       VOUCH_JOURNAL_REPORT, "{}", error)
 		       : VOUCH_OK;
 }
 

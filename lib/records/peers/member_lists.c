@@ -79,8 +79,7 @@ enum vouch_error_code vouch__member_lists_read(
 	VOUCH_TRY(granted->cluster);
 	VOUCH_TRY(vouch__testified_add(context, published, deadline, granted,
 				       error));
-	last = vouch__granted_last(granted->grants, granted->count,
-				   VOUCH_GRANTED_STANDING);
+	last = VOUCH_LAST_GRANT(granted, STANDING);
 	listing = listing_find(granted->grants, granted->count, last);
 	if (listing)
 		*lists = listing->lists;

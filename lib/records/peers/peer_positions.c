@@ -136,8 +136,7 @@ static int is_any_noted(const struct vouch_config *config,
 /* A server that is still reading its log has more than it replayed. */
 static int is_worth_noting(const struct vouch_probe *probe)
 {
-	return probe->condition == VOUCH_PRESENT &&
-	       probe->in_recovery == VOUCH_YES &&
+	return vouch__probe_is_standby(probe) &&
 	       probe->log_exhausted == VOUCH_YES &&
 	       probe->incarnation[0] != '\0' && probe->timeline != 0 &&
 	       probe->replayed_lsn != 0;
@@ -255,11 +254,9 @@ static int notes_change(const struct vouch_config *config,
 	return 1;
 }
 
-enum vouch_error_code
-vouch__peer_positions_rebuild(const struct vouch_config *config,
-			      const struct vouch_probe *probes,
-			      const struct vouch_probe *primary,
-			      struct vouch_error *error)
+enum vouch_error_code vouch__peer_positions_raise(
+	const struct vouch_config *config, const struct vouch_probe *probes,
+	const struct vouch_probe *primary, struct vouch_error *error)
 {
 	struct positions all;
 	enum vouch_error_code code;
@@ -278,13 +275,6 @@ vouch__peer_positions_rebuild(const struct vouch_config *config,
 				vouch__state_files[VOUCH_FILE_NOTED].name, NULL,
 				AT_SYMLINK_NOFOLLOW);
 	return code;
-}
-
-enum vouch_error_code vouch__peer_positions_raise(const struct vouch_config *config,
-					 const struct vouch_probe *probes,
-					 struct vouch_error *error)
-{
-	return vouch__peer_positions_rebuild(config, probes, NULL, error);
 }
 
 int vouch__peer_positions_is_due(const struct vouch_config *config)
@@ -333,7 +323,7 @@ static void own_add(const struct vouch_config *config, struct vouch_noted *noted
 	struct vouch_noted own = { .condition = VOUCH_PRESENT };
 	struct vouch_mark mark = { 0 }, earlier = { 0 };
 	enum vouch_error_code code =
-		vouch__former_mark_read(config, own.incarnation, &earlier, VOUCH_IGNORED);
+		vouch__former_mark_read(config, own.incarnation, &earlier);
 
 	if (code == VOUCH_OK)
 		code = vouch__mark_read(config, &mark, VOUCH_IGNORED);

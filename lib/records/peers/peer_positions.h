@@ -15,17 +15,13 @@
 
 /* Notes, of probes in the order of the configuration, each standby that knows
  * where its log ends: what it had replayed, which it has still after any crash.
- * Only what goes on from what is on record, or is of a later incarnation, is written
- * (one small durable file); when there is nothing new, the file's time tells that
- * somebody looked. Notes that cannot be read are left as they are:
- * VOUCH_E_CORRUPT, VOUCH_E_MALFORMED. */
-enum { VOUCH_PEER_POSITIONS_EVERY_S = 60 };
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__peer_positions_raise(const struct vouch_config *config,
-		   const struct vouch_probe *probes, struct vouch_error *error);
-/* The same, after `primary` was verified. A damaged entry is replaced once its
- * member has caught up with that primary, and stays damaged until then. */
-VOUCH_MUST_CHECK enum vouch_error_code vouch__peer_positions_rebuild(
+ * Only what goes on from what is on record, or is of a later incarnation, is
+ * written (one small durable file); when there is nothing new, the file's time
+ * tells that somebody looked. Notes that cannot be read are left as they are:
+ * VOUCH_E_CORRUPT, VOUCH_E_MALFORMED.
+ * With a verified `primary`, a damaged entry is replaced once its member has
+ * caught up with that primary, and stays damaged until then. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__peer_positions_raise(
 	const struct vouch_config *config, const struct vouch_probe *probes,
 	const struct vouch_probe *primary, struct vouch_error *error);
 /* Returns true if the server has all the WAL that the primary has reported. */
@@ -33,6 +29,7 @@ int vouch__has_caught_up(const struct vouch_probe *probe,
 			 const struct vouch_probe *primary);
 /* Returns true if the file is unreadable, or has a damaged entry. */
 int vouch__peer_positions_are_damaged(const struct vouch_config *config);
+enum { VOUCH_PEER_POSITIONS_EVERY_S = 60 };
 /* 1 when nobody looked for VOUCH_PEER_POSITIONS_EVERY_S by this node's clock, or nothing
  * tells when. Says only whether to look; no decision knows it. */
 int vouch__peer_positions_is_due(const struct vouch_config *config);
@@ -73,18 +70,15 @@ void vouch__peer_positions_merge(struct vouch_noted *into, const struct vouch_no
 struct vouch_context;
 void vouch__peer_positions_tell(struct vouch_context *context,
 		       struct vouch_deadline deadline);
-/* The same before a promotion, after `probes` of all members, and only where what was
- * told before does not do. Each other text aborts the cluster's transition, and costs a
- * second. What a server has that just answered objects to nothing; and the candidate
- * notes the same at the same time. */
+/* The same before a promotion, after `probes` of all members, and only where
+ * what was told before does not do. Each other text aborts the cluster's
+ * transition, and costs a second. What a server has that just answered objects
+ * to nothing; and the candidate notes the same at the same time. With `only`,
+ * just that member's probe is read. */
 void vouch__peer_positions_tell_objections(struct vouch_context *context,
-				  const struct vouch_probe *probes,
-				  struct vouch_deadline deadline);
-/* The same for that one member, whose probe alone is filled. */
-void vouch__peer_positions_tell_objection(struct vouch_context *context,
-					  const struct vouch_probe *probes,
-					  const struct vouch_member *member,
-					  struct vouch_deadline deadline);
+					   const struct vouch_probe *probes,
+					   const struct vouch_member *only,
+					   struct vouch_deadline deadline);
 /* Before a server is started that its agent had stopped in order (server_states.h), or could not
  * start (server_states.h): the cluster no longer says so. Any error: it may still say so, and the
  * server must not be started. */

@@ -66,9 +66,8 @@ static void seen_store(struct vouch_context *context, const struct seen *seen)
 
 	if (!seen->is_damaged &&
 	    vouch__state_store(context->config, VOUCH_FILE_SEEN, &seen_shape,
-			       seen, &error) != VOUCH_OK &&
-	    context->progress)
-		context->progress(error.text);
+			       seen, &error) != VOUCH_OK)
+		vouch__standby_report(context, error.text);
 }
 
 /* An earlier release journalled the fencing history, with the fencer's life,
@@ -85,12 +84,6 @@ static void seen_inherit(struct vouch_context *context, struct seen *seen)
 	seen->witnessed = snapshot.epoch;
 	memcpy(seen->life, snapshot.fencer, VOUCH_NAME_SIZE);
 	vouch__snapshot_release(&snapshot);
-}
-
-static uint64_t newest_journalled(const struct vouch_testimony *own)
-{
-	return vouch__granted_epoch(own->grants, own->count,
-				    VOUCH_GRANTED_AT_ALL);
 }
 
 /* Void claims must not displace a grant that may have commits (P6-S1). The
@@ -192,13 +185,6 @@ enum vouch_error_code vouch__testimony_full(struct vouch_context *context,
 	return VOUCH_OK;
 }
 
-static const struct vouch_cluster_grant *
-newest_of(const struct vouch_testimony *testimony)
-{
-	return vouch__granted_last(testimony->grants, testimony->count,
-				   VOUCH_GRANTED_STANDING);
-}
-
 static int generation_read(struct vouch_context *context,
 			   struct vouch_generation *generation)
 {
@@ -227,10 +213,9 @@ enum vouch_error_code vouch__testified_add(struct vouch_context *context,
 {
 	VOUCH_LOCAL(struct vouch_notes_told, queried);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
-	const struct vouch_cluster_grant *own = vouch__granted_last(
-		granted->grants, granted->count, VOUCH_GRANTED_AT_ALL);
-	const uint64_t oldest = vouch__granted_epoch(
-		granted->grants, granted->count, VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *own =
+		VOUCH_LAST_GRANT(granted, AT_ALL);
+	const uint64_t oldest = VOUCH_LAST_EPOCH(granted, STANDING);
 
 	if (!own || !context->cluster || !context->cluster_ops->notes_observe)
 		return VOUCH_OK;
@@ -259,8 +244,7 @@ uint64_t vouch__testified_epoch(struct vouch_context *context,
 {
 	/* After an error, this node's own records count. */
 	(void)!vouch__testified_add(context, NULL, deadline, granted, VOUCH_IGNORED);
-	return vouch__granted_epoch(granted->grants, granted->count,
-				    VOUCH_GRANTED_AT_ALL);
+	return VOUCH_LAST_EPOCH(granted, AT_ALL);
 }
 
 /* A member that is offline still has the release that it was last seen with. */
@@ -467,8 +451,8 @@ static int may_rely_on(const struct vouch_config *config,
 static int is_of_own_history(const struct vouch_sighted *sighted,
 			     const struct vouch_testimony *own)
 {
-	const struct vouch_cluster_grant *shared = vouch__granted_last(
-		sighted->grants, sighted->count, VOUCH_GRANTED_AT_ALL);
+	const struct vouch_cluster_grant *shared =
+		VOUCH_LAST_GRANT(sighted, AT_ALL);
 
 	return shared && (shared->history.id == 0 ||
 			  shared->history.id == own->grants[0].history.id);
@@ -480,7 +464,8 @@ static int seen_advance(struct vouch_context *context,
 			const struct vouch_testimony *own,
 			struct vouch_deadline deadline, struct seen *seen)
 {
-	const struct vouch_cluster_grant *newest = newest_of(own);
+	const struct vouch_cluster_grant *newest =
+		VOUCH_LAST_GRANT(own, STANDING);
 	const int goes_on = is_uninterrupted(own, seen, sighted->life);
 	struct vouch_generation generation;
 	int is_complete;
@@ -494,7 +479,7 @@ static int seen_advance(struct vouch_context *context,
 		       holder_writes(context, sighted, newest, deadline));
 	if (is_complete) {
 		seen->is_damaged = 0;
-		seen->witnessed = newest_journalled(own);
+		seen->witnessed = VOUCH_LAST_EPOCH(own, AT_ALL);
 		memset(seen->life, 0, VOUCH_NAME_SIZE);
 		memcpy(seen->life, sighted->life, strlen(sighted->life));
 	}
@@ -502,8 +487,7 @@ static int seen_advance(struct vouch_context *context,
 	if (seen->generation < generation.now &&
 	    (is_complete ||
 	     (generation.doubted == 0 && is_of_own_history(sighted, own))) &&
-	    vouch__granted_epoch(sighted->grants, sighted->count,
-				 VOUCH_GRANTED_AT_ALL) <= newest_journalled(own))
+	    VOUCH_LAST_EPOCH(sighted, AT_ALL) <= VOUCH_LAST_EPOCH(own, AT_ALL))
 		seen->generation = generation.now;
 	return is_complete && sighted->life[0] != '\0';
 }
@@ -527,8 +511,7 @@ int vouch__testimony_note(struct vouch_context *context,
 
 	if (amendments_follow(context, sighted, &error) != VOUCH_OK ||
 	    own_read(context, &own, &before, &error) != VOUCH_OK) {
-		if (context->progress)
-			context->progress(error.text);
+		vouch__standby_report(context, error.text);
 		return 0;
 	}
 	memcpy(&seen, &before, sizeof(seen));
@@ -702,7 +685,7 @@ int vouch__grants_are_known(struct vouch_context *context, uint64_t newest_epoch
 	if (vouch__testimony_own(context, &own, VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	vouch__witnesses_add(&witnesses, &own);
-	newest = newest_of(&own);
+	newest = VOUCH_LAST_GRANT(&own, STANDING);
 	return (!newest || newest->epoch <= newest_epoch) &&
 	       vouch__grants_are_doubted(context->config, &generation,
 					 &witnesses) == VOUCH_NO;

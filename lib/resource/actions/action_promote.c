@@ -11,6 +11,7 @@
 #include "resource/worker/jobs.h"
 #include "standby/disconnect.h"
 #include "standby/own_report.h"
+#include "storage/state_file.h"
 
 /* The cluster is read while the server answers. */
 void agent_candidate_begin(struct agent_run *run)
@@ -120,7 +121,8 @@ void step_permit_finish(struct agent_run *run)
 	AGENT_ASSERT(run->agent, "P6-S2", run->attempt.timeline != 0);
 	run->result = PCMK_OCF_OK;
 	AGENT_WARN(vouch__refusal_remove(run->config, &warning));
-	AGENT_WARN(vouch__long_replay_remove(run->config, &warning));
+	AGENT_WARN(
+		vouch__state_forget(run->config, VOUCH_FILE_AWAITED, &warning));
 }
 
 void step_early_failure_assess(struct agent_run *run)

@@ -148,8 +148,8 @@ void step_running_refuse(struct agent_run *run)
 static void shared_seal_revoke(struct agent_run *run)
 {
 	if (run->context->cluster ||
-	    vouch__context_open_cluster(run->context, run->agent->deadline,
-					VOUCH_IGNORED) == VOUCH_OK)
+	    vouch__context_open_cluster(run->context, run->agent->deadline) ==
+		    VOUCH_OK)
 		agent_shared_seal_revoke(run->agent, run->context, "");
 }
 

@@ -203,7 +203,8 @@ void step_replay_finish(struct agent_run *run)
 	if (agent_records_open(run) &&
 	    AGENT_WARN(vouch__follow(run->context, run->agent->deadline,
 				     &warning)))
-		AGENT_WARN(vouch__long_replay_remove(run->config, &warning));
+		AGENT_WARN(vouch__state_forget(run->config, VOUCH_FILE_AWAITED,
+					       &warning));
 }
 
 void step_delay_restore(struct agent_run *run)

@@ -77,9 +77,8 @@ static int is_news(struct vouch_context *context,
 	enum vouch_answer managed = VOUCH_UNKNOWN;
 
 	return vouch__operations_show_primary(&operations) &&
-	       context->cluster_ops->managed_observe(context->cluster, deadline,
-						     &managed, VOUCH_IGNORED) ==
-		       VOUCH_OK &&
+	       VOUCH_MANAGER(context, managed_observe, deadline, &managed,
+			     VOUCH_IGNORED) == VOUCH_OK &&
 	       managed == VOUCH_YES;
 }
 
@@ -105,8 +104,8 @@ static void crash_report(struct vouch_context *context, struct agent *agent,
 	agent_log("PostgreSQL has crashed on the primary. The agent reports "
 		  "the crash immediately, and Pacemaker shows it as a "
 		  "simulated failure (P6-F3)");
-	AGENT_WARN(context->cluster_ops->restart(context->cluster, deadline,
-						 agent->config.node, &warning));
+	AGENT_WARN(VOUCH_MANAGER(context, restart, deadline, agent->config.node,
+				 &warning));
 }
 
 enum ocf_exitcode agent_crash_report(struct agent *agent)

@@ -105,9 +105,8 @@ static int degraded_observe(struct vouch_context *context,
 	}
 	degraded->may_be_cancelled =
 		degraded->may_be_cancelled && is_idle &&
-		context->cluster_ops->managed_observe(
-			context->cluster, deadline, &managed, VOUCH_IGNORED) ==
-			VOUCH_OK &&
+		VOUCH_MANAGER(context, managed_observe, deadline, &managed,
+			      VOUCH_IGNORED) == VOUCH_OK &&
 		managed == VOUCH_YES &&
 		!(agent_is_down(agent) && agent_is_rejoining(agent));
 	return count > 0 || !vouch__pacemaker_runs();

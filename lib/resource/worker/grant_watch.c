@@ -53,9 +53,8 @@ static enum vouch_error_code journal_update(struct grant_watch *it,
 static void holder_record(struct grant_watch *it)
 {
 	struct vouch_context *context = &it->context;
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		it->granted.cib.grants, it->granted.cib.count,
-		VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *last =
+		VOUCH_LAST_GRANT(&it->granted.cib, STANDING);
 
 	if (!last || !vouch__cluster_grant_happened(last) ||
 	    context->engine->runs(context->config) != VOUCH_NO ||
@@ -73,9 +72,8 @@ static void holder_record(struct grant_watch *it)
  * own report, or for one that only omits older grants. */
 static int is_report_due(const struct grant_watch *it)
 {
-	const struct vouch_cluster_grant *last = vouch__granted_last(
-		it->granted.cib.grants, it->granted.cib.count,
-		VOUCH_GRANTED_STANDING);
+	const struct vouch_cluster_grant *last =
+		VOUCH_LAST_GRANT(&it->granted.cib, STANDING);
 
 	if (!it->has_published)
 		return 1;
@@ -114,8 +112,7 @@ static enum vouch_error_code change_process(struct grant_watch *it,
 	/* No node waits until this journal has the outcome of a promotion, but
 	 * the first commits need the CPU. The claimant's run must come first.
 	 */
-	last = vouch__granted_last(it->granted.cib.grants,
-				   it->granted.cib.count, VOUCH_GRANTED_AT_ALL);
+	last = VOUCH_LAST_GRANT(&it->granted.cib, AT_ALL);
 	if (last && last->outcome == VOUCH_GRANT_OPEN && last->run != 0)
 		vouch__pause(PROMOTION_MS);
 	return VOUCH_OK;
@@ -125,9 +122,9 @@ static int has_resource(struct grant_watch *it)
 {
 	struct vouch_context *context = &it->context;
 
-	return context->cluster_ops->resource_observe(
-		       context->cluster, vouch__deadline_in(STORE_MS),
-		       &it->resource, VOUCH_IGNORED) != VOUCH_OK ||
+	return VOUCH_MANAGER(context, resource_observe,
+			     vouch__deadline_in(STORE_MS), &it->resource,
+			     VOUCH_IGNORED) != VOUCH_OK ||
 	       it->resource.condition != VOUCH_ABSENT;
 }
 
@@ -142,8 +139,8 @@ static void changes_process(struct grant_watch *it, int lock)
 		const int had_failed = has_failed;
 		unsigned int changes = 0;
 
-		if (context->cluster_ops->change_await(
-			    context->cluster,
+		if (VOUCH_MANAGER(
+			    context, change_await,
 			    vouch__deadline_in(has_failed ? RETRY_MS : IDLE_MS),
 			    &changes, VOUCH_IGNORED) != VOUCH_OK) {
 			if (!vouch__pacemaker_runs())

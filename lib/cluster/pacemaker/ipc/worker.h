@@ -44,7 +44,6 @@ vouch__worker_run(vouch_work *work, const char *what, const void *input,
 /* The same in two steps, for a caller that has something else to do meanwhile.
  * The worker knows `input` as it is now. `output`, which is handed in, may be
  * NULL: zeros. */
-struct vouch_worker;
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__worker_begin(vouch_work *work, const char *what, const void *input,
 		    const void *output, size_t size,

@@ -266,8 +266,7 @@ enum vouch_error_code vouch__record_text_read(const xmlNode *cib,
 	const char *text;
 	int places;
 
-	if (vouch__record_id(about, id, error) != VOUCH_OK)
-		return VOUCH_E_LIMIT;
+	VOUCH_TRY(vouch__record_id(about, id, error));
 	places = vouch__cib_record_find(cib, id, &text);
 	if (places > 1 ||
 	    (places == 1 && (!text || strlen(text) >= VOUCH_RECORD_SIZE)))

@@ -225,15 +225,6 @@ static enum vouch_error_code numbers_reserve(const struct vouch_config *log,
 	return VOUCH_OK;
 }
 
-static int is_reserved(const struct vouch_config *config, const char *name)
-{
-	char text[sizeof(RESERVED) + 1];
-
-	return vouch__pg_text_read(config, name, text, sizeof(text), NULL) ==
-		       VOUCH_OK &&
-	       strcmp(text, RESERVED) == 0;
-}
-
 /* A placeholder is archived, and the file of a reserved number is not. */
 enum vouch_error_code
 vouch__pg_timelines_bridge(const struct vouch_config *config, uint32_t skipped,
@@ -251,7 +242,7 @@ vouch__pg_timelines_bridge(const struct vouch_config *config, uint32_t skipped,
 			own = ancestor->timeline;
 	while (++own < directory.timeline) {
 		VOUCH_PRINT(name, "pg_wal/%08X.history", own);
-		if (is_reserved(config, name))
+		if (vouch__pg_file_is(config, name, RESERVED))
 			VOUCH_TRY(vouch__pg_placeholder_write(config, own,
 							      error));
 	}
@@ -266,7 +257,7 @@ static void numbers_release(const struct vouch_config *log, uint32_t own,
 
 	while (own++ < last) {
 		VOUCH_PRINT(name, "%08X.history", own);
-		if (is_reserved(log, name))
+		if (vouch__pg_file_is(log, name, RESERVED))
 			/* The caller reports the failure that came first. */
 			(void)!vouch__pg_file_remove(log, name, VOUCH_IGNORED);
 	}

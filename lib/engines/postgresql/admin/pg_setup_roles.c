@@ -348,7 +348,7 @@ static enum vouch_error_code text_fetch(PGconn *connection, const char *sql,
 					struct vouch_deadline deadline,
 					char **text, struct vouch_error *error)
 {
-	PGresult *result = NULL;
+	VOUCH_PG_RESULT(result);
 	enum vouch_error_code code;
 
 	*text = NULL;
@@ -371,7 +371,6 @@ static enum vouch_error_code text_fetch(PGconn *connection, const char *sql,
 		code = vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the server returned an invalid "
 					"result");
-	PQclear(result);
 	PQfinish(connection);
 	return code;
 }

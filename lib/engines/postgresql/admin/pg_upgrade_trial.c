@@ -6,7 +6,6 @@
  */
 #include "engines/postgresql/admin/upgrade_settings.h"
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
 

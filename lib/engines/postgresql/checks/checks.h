@@ -123,8 +123,6 @@ struct vouch_machine {
 	struct vouch_publications publications;
 };
 
-struct json_object;
-
 void vouch__pg_server_observe(const struct vouch_config *config,
 			      const struct vouch_member *member,
 			      const char *extensions,
@@ -166,18 +164,6 @@ void vouch__pg_entry_observe(const struct vouch_config *config,
 void vouch__pg_streams_try(const struct vouch_config *config,
 			   struct vouch_deadline deadline,
 			   struct vouch_entry *entry);
-
-/* What a running server has open or in its memory, and would not get again: it
- * shows at the next start, promotion or copy. Asked as the database's user. */
-
-/* The sockets' directory, the socket, and files in the data directory. */
-void vouch__pg_permissions_inspect(const struct vouch_config *config,
-				   struct vouch_rights *rights);
-/* The files that the server's settings name, and its databases' locales. */
-void vouch__pg_privileges_query(const struct vouch_config *config,
-				PGconn *connection,
-				struct vouch_deadline deadline,
-				struct vouch_rights *rights);
 
 /*
  * Asynchronous writers: objects whose own synchronous_commit overrides the

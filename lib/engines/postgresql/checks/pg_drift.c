@@ -136,13 +136,6 @@ static struct json_object *configuration_ask(const struct vouch_config *config,
 	return json;
 }
 
-static struct json_object *at(struct json_object *array, size_t index)
-{
-	return json_object_is_type(array, json_type_array)
-		       ? json_object_array_get_idx(array, index)
-		       : NULL;
-}
-
 static const char *text_or(struct json_object *json, const char *otherwise)
 {
 	return json ? json_object_get_string(json) : otherwise;
@@ -181,18 +174,19 @@ static void difference_list(const char *name, struct json_object *own,
 			    struct json_object *other,
 			    struct vouch_drift *drift)
 {
-	const size_t which =
-		json_object_equal(at(own, RUNNING), at(other, RUNNING))
-			? CONFIGURED
-			: RUNNING;
+	const size_t which = json_object_equal(vouch__json_at(own, RUNNING),
+					       vouch__json_at(other, RUNNING))
+				     ? CONFIGURED
+				     : RUNNING;
 	const char *where = which == CONFIGURED ? " in the files" : "";
 	char here[VOUCH_NAME_SIZE], there[VOUCH_NAME_SIZE],
 		text[VOUCH_TEXT_SIZE];
 
-	if (json_object_equal(at(own, which), at(other, which)))
+	if (json_object_equal(vouch__json_at(own, which),
+			      vouch__json_at(other, which)))
 		return;
-	value_show(text_or(at(own, which), "the default"), here);
-	value_show(text_or(at(other, which), "the default"), there);
+	value_show(text_or(vouch__json_at(own, which), "the default"), here);
+	value_show(text_or(vouch__json_at(other, which), "the default"), there);
 	if (here[0] == '#' || there[0] == '#')
 		VOUCH_PRINT(text, "%.80s%s", name, where);
 	else
@@ -238,14 +232,21 @@ static void rules_compare(struct json_object *const both[2],
 	struct json_object *own = json_object_object_get(both[0], "rules"),
 			   *other = json_object_object_get(both[1], "rules");
 
-	for (size_t i = 0; at(own, i) || at(other, i); i++) {
-		if (json_object_equal(at(at(own, i), RULE_HASH),
-				      at(at(other, i), RULE_HASH)))
+	for (size_t i = 0; vouch__json_at(own, i) || vouch__json_at(other, i);
+	     i++) {
+		if (json_object_equal(
+			    vouch__json_at(vouch__json_at(own, i), RULE_HASH),
+			    vouch__json_at(vouch__json_at(other, i),
+					   RULE_HASH)))
 			continue;
 		VOUCH_PRINT(drift->rule, "%s",
-			    text_or(at(at(own, i), RULE_PLACE), "the end"));
+			    text_or(vouch__json_at(vouch__json_at(own, i),
+						   RULE_PLACE),
+				    "the end"));
 		VOUCH_PRINT(drift->reference_rule, "%s",
-			    text_or(at(at(other, i), RULE_PLACE), "the end"));
+			    text_or(vouch__json_at(vouch__json_at(other, i),
+						   RULE_PLACE),
+				    "the end"));
 		return;
 	}
 }

@@ -16,6 +16,139 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/service/service.h"
 
+/* --- File permissions and locales --- */
+
+/* What a running server has open or in its memory, and would not get again: it
+ * shows at the next start, promotion or copy. Asked as the database's user. */
+
+/* A path that does not fit is not reported, since its beginning would be
+ * another path. */
+static int path_make(const char *directory, const char *name,
+		     char path[VOUCH_PATH_SIZE])
+{
+	const int is_whole = name[0] == '/';
+
+	if (snprintf(path, VOUCH_PATH_SIZE, "%s%s%s", is_whole ? "" : directory,
+		     is_whole ? "" : "/", name) < VOUCH_PATH_SIZE)
+		return 1;
+	path[0] = '\0';
+	return 0;
+}
+
+static int is_denied(const char *path, int mode)
+{
+	return faccessat(AT_FDCWD, path, mode, AT_EACCESS) != 0 &&
+	       errno == EACCES;
+}
+
+/* PostgreSQL accepts a group-readable key only if root owns the file. */
+static int is_open_to_others(const char *path)
+{
+	struct stat seen;
+
+	return stat(path, &seen) == 0 &&
+	       (seen.st_mode & (seen.st_uid == 0 ? 037 : 077)) != 0;
+}
+
+/* Only at the top, where people edit. */
+static void stray_find(const struct vouch_config *config,
+		       char stray[VOUCH_PATH_SIZE])
+{
+	char path[VOUCH_PATH_SIZE];
+
+	VOUCH_EACH_ENTRY (entry, config->pgdata)
+		if (!stray[0] && entry->d_type != DT_LNK &&
+		    entry->d_type != DT_DIR &&
+		    path_make(config->pgdata, entry->d_name, path) &&
+		    is_denied(path, R_OK))
+			memcpy(stray, path, sizeof(path));
+}
+
+static void socket_inspect(const struct vouch_config *config,
+			   struct vouch_rights *rights)
+{
+	const struct vouch_member *self =
+		vouch__config_member(config, config->node);
+	char name[32], path[VOUCH_PATH_SIZE];
+
+	if (!self || config->socket_dir[0] != '/')
+		return;
+	rights->has_no_socket_directory =
+		faccessat(AT_FDCWD, config->socket_dir, W_OK | X_OK,
+			  AT_EACCESS) != 0;
+	VOUCH_PRINT(name, ".s.PGSQL.%u", self->port);
+	/* A server that starts or stops has none either. */
+	rights->has_no_socket =
+		path_make(config->socket_dir, name, path) &&
+		access(path, F_OK) != 0 && errno == ENOENT &&
+		vouch__pg_runs(config) == VOUCH_YES &&
+		vouch__pg_status_read(config) == VOUCH_PG_STATUS_READY &&
+		access(path, F_OK) != 0;
+}
+
+/* Each row has the access that the server needs, and a name. A server log
+ * with the time in its name is a new file, and any other is reopened. */
+static const char question[] =
+	"SELECT 'read', current_setting('hba_file')"
+	" UNION SELECT 'read', setting FROM pg_show_all_settings()"
+	"  WHERE name IN ('ssl_cert_file', 'ssl_key_file', 'ssl_ca_file')"
+	"  AND setting <> '' AND current_setting('ssl')::bool"
+	" UNION SELECT 'key', current_setting('ssl_key_file')"
+	"  WHERE current_setting('ssl')::bool"
+	" UNION SELECT 'write', current_setting('log_directory') ||"
+	"  CASE WHEN strpos(f, '%') = 0 THEN '/' || f ELSE '' END"
+	"  FROM current_setting('log_filename') f"
+	"  WHERE current_setting('logging_collector')::bool"
+	" UNION SELECT 'locale', unnest(ARRAY[datcollate::text, "
+	"datctype::text])"
+	"  FROM pg_database WHERE datallowconn ORDER BY 1, 2";
+
+static int is_locale(const char *name)
+{
+	const locale_t found =
+		newlocale(LC_COLLATE_MASK | LC_CTYPE_MASK, name, (locale_t)0);
+
+	if (found)
+		freelocale(found);
+	return found != (locale_t)0;
+}
+
+static void row_take(const struct vouch_config *config, const char *need,
+		     const char *name, struct vouch_rights *rights)
+{
+	char path[VOUCH_PATH_SIZE];
+
+	if (strcmp(need, "locale") == 0) {
+		if (!is_locale(name))
+			VOUCH_PRINT(rights->locale, "%s", name);
+	} else if (!path_make(config->pgdata, name, path)) {
+		return;
+	} else if (strcmp(need, "read") == 0 && is_denied(path, R_OK)) {
+		memcpy(rights->unreadable, path, sizeof(path));
+	} else if (strcmp(need, "key") == 0 && is_open_to_others(path)) {
+		memcpy(rights->open_key, path, sizeof(path));
+	} else if (strcmp(need, "write") == 0 && is_denied(path, W_OK)) {
+		memcpy(rights->unwritable, path, sizeof(path));
+	}
+}
+
+/* The files that the server's settings name, and its databases' locales. */
+static void privileges_query(const struct vouch_config *config,
+			     PGconn *connection, struct vouch_deadline deadline,
+			     struct vouch_rights *rights)
+{
+	VOUCH_PG_RESULT(result);
+
+	if (vouch__pg_select(connection, question, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	for (int i = 0; i < PQntuples(result); i++)
+		row_take(config, PQgetvalue(result, i, 0),
+			 PQgetvalue(result, i, 1), rights);
+}
+
+/* --- The machine --- */
+
 /*
  * The local server is queried, because it knows where it searches for files.
  * Each database is queried, because each has its own extensions.
@@ -159,8 +292,7 @@ static int server_ask(const struct vouch_config *config,
 		     i++)
 			database_ask(config, PQgetvalue(names, i, 0), deadline,
 				     machine);
-	vouch__pg_privileges_query(config, connection, deadline,
-				   &machine->rights);
+	privileges_query(config, connection, deadline, &machine->rights);
 	return answered;
 }
 
@@ -181,14 +313,6 @@ static void place_inspect(const char *path, struct vouch_machine *machine)
 	machine->place_count++;
 }
 
-static int is_usable(const struct vouch_config *config, const char *path)
-{
-	struct stat seen;
-
-	return stat(path, &seen) == 0 && S_ISDIR(seen.st_mode) &&
-	       seen.st_uid == config->uid;
-}
-
 /* A tablespace that has no link here is expected at the primary's path. */
 static void tablespaces_inspect(const struct vouch_config *config,
 				const struct vouch_member *primary,
@@ -205,7 +329,7 @@ static void tablespaces_inspect(const struct vouch_config *config,
 		return;
 	for (uint32_t i = 0; i < places->count; i++) {
 		place_inspect(places->spaces[i].here, machine);
-		if (!is_usable(config, places->spaces[i].here))
+		if (!vouch__pg_is_own_directory(config, places->spaces[i].here))
 			VOUCH_COPY(machine->lacking, places->spaces[i].here);
 	}
 }
@@ -225,7 +349,10 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 	machine->is_in_scope = vouch__pg_is_in_scope(config);
 	place_inspect(config->pgdata, machine);
 	place_inspect(log, machine);
-	vouch__pg_permissions_inspect(config, &machine->rights);
+	/* The sockets' directory, the socket, and files in the data directory.
+	 */
+	socket_inspect(config, &machine->rights);
+	stray_find(config, machine->rights.stray);
 	tablespaces_inspect(config, primary, deadline, machine);
 	vouch__pg_next_start_observe(config, deadline, &machine->next_start);
 	vouch__pg_entry_observe(config, deadline, &machine->entry);
@@ -238,139 +365,4 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 			&machine->publications, VOUCH_IGNORED);
 	if (primary)
 		vouch__pg_streams_try(config, deadline, &machine->entry);
-}
-
-/* --- File permissions and locales --- */
-
-/* A path that does not fit is not reported, since its beginning would be
- * another path. */
-static int path_make(const char *directory, const char *name,
-		     char path[VOUCH_PATH_SIZE])
-{
-	const int is_whole = name[0] == '/';
-
-	if (snprintf(path, VOUCH_PATH_SIZE, "%s%s%s", is_whole ? "" : directory,
-		     is_whole ? "" : "/", name) < VOUCH_PATH_SIZE)
-		return 1;
-	path[0] = '\0';
-	return 0;
-}
-
-static int is_denied(const char *path, int mode)
-{
-	return faccessat(AT_FDCWD, path, mode, AT_EACCESS) != 0 &&
-	       errno == EACCES;
-}
-
-/* PostgreSQL accepts a group-readable key only if root owns the file. */
-static int is_open_to_others(const char *path)
-{
-	struct stat seen;
-
-	return stat(path, &seen) == 0 &&
-	       (seen.st_mode & (seen.st_uid == 0 ? 037 : 077)) != 0;
-}
-
-/* Only at the top, where people edit. */
-static void stray_find(const struct vouch_config *config,
-		       char stray[VOUCH_PATH_SIZE])
-{
-	char path[VOUCH_PATH_SIZE];
-
-	VOUCH_EACH_ENTRY (entry, config->pgdata)
-		if (!stray[0] && entry->d_type != DT_LNK &&
-		    entry->d_type != DT_DIR &&
-		    path_make(config->pgdata, entry->d_name, path) &&
-		    is_denied(path, R_OK))
-			memcpy(stray, path, sizeof(path));
-}
-
-static void socket_inspect(const struct vouch_config *config,
-			   struct vouch_rights *rights)
-{
-	const struct vouch_member *self =
-		vouch__config_member(config, config->node);
-	char name[32], path[VOUCH_PATH_SIZE];
-
-	if (!self || config->socket_dir[0] != '/')
-		return;
-	rights->has_no_socket_directory =
-		faccessat(AT_FDCWD, config->socket_dir, W_OK | X_OK,
-			  AT_EACCESS) != 0;
-	VOUCH_PRINT(name, ".s.PGSQL.%u", self->port);
-	/* A server that starts or stops has none either. */
-	rights->has_no_socket =
-		path_make(config->socket_dir, name, path) &&
-		access(path, F_OK) != 0 && errno == ENOENT &&
-		vouch__pg_runs(config) == VOUCH_YES &&
-		vouch__pg_status_read(config) == VOUCH_PG_STATUS_READY &&
-		access(path, F_OK) != 0;
-}
-
-void vouch__pg_permissions_inspect(const struct vouch_config *config,
-				   struct vouch_rights *rights)
-{
-	socket_inspect(config, rights);
-	stray_find(config, rights->stray);
-}
-
-/* Each row has the access that the server needs, and a name. A server log
- * with the time in its name is a new file, and any other is reopened. */
-static const char question[] =
-	"SELECT 'read', current_setting('hba_file')"
-	" UNION SELECT 'read', setting FROM pg_show_all_settings()"
-	"  WHERE name IN ('ssl_cert_file', 'ssl_key_file', 'ssl_ca_file')"
-	"  AND setting <> '' AND current_setting('ssl')::bool"
-	" UNION SELECT 'key', current_setting('ssl_key_file')"
-	"  WHERE current_setting('ssl')::bool"
-	" UNION SELECT 'write', current_setting('log_directory') ||"
-	"  CASE WHEN strpos(f, '%') = 0 THEN '/' || f ELSE '' END"
-	"  FROM current_setting('log_filename') f"
-	"  WHERE current_setting('logging_collector')::bool"
-	" UNION SELECT 'locale', unnest(ARRAY[datcollate::text, "
-	"datctype::text])"
-	"  FROM pg_database WHERE datallowconn ORDER BY 1, 2";
-
-static int is_locale(const char *name)
-{
-	const locale_t found =
-		newlocale(LC_COLLATE_MASK | LC_CTYPE_MASK, name, (locale_t)0);
-
-	if (found)
-		freelocale(found);
-	return found != (locale_t)0;
-}
-
-static void row_take(const struct vouch_config *config, const char *need,
-		     const char *name, struct vouch_rights *rights)
-{
-	char path[VOUCH_PATH_SIZE];
-
-	if (strcmp(need, "locale") == 0) {
-		if (!is_locale(name))
-			VOUCH_PRINT(rights->locale, "%s", name);
-	} else if (!path_make(config->pgdata, name, path)) {
-		return;
-	} else if (strcmp(need, "read") == 0 && is_denied(path, R_OK)) {
-		memcpy(rights->unreadable, path, sizeof(path));
-	} else if (strcmp(need, "key") == 0 && is_open_to_others(path)) {
-		memcpy(rights->open_key, path, sizeof(path));
-	} else if (strcmp(need, "write") == 0 && is_denied(path, W_OK)) {
-		memcpy(rights->unwritable, path, sizeof(path));
-	}
-}
-
-void vouch__pg_privileges_query(const struct vouch_config *config,
-				PGconn *connection,
-				struct vouch_deadline deadline,
-				struct vouch_rights *rights)
-{
-	VOUCH_PG_RESULT(result);
-
-	if (vouch__pg_select(connection, question, deadline, &result,
-			     VOUCH_IGNORED) != VOUCH_OK)
-		return;
-	for (int i = 0; i < PQntuples(result); i++)
-		row_take(config, PQgetvalue(result, i, 0),
-			 PQgetvalue(result, i, 1), rights);
 }

@@ -470,13 +470,11 @@ enum vouch_server_refusal vouch__pg_refusal_observe(const struct vouch_config *c
 	const struct vouch_pg_patience patience = { deadline, deadline };
 	struct vouch_pg_refusal refusal = { .not_taken = 0 };
 	struct vouch_error ignored = { 0 };
-	PGconn *connection;
+	VOUCH_PG_CONNECTION(connection);
 
 	if (member_connect("database", config, member, &patience, &connection,
-			   &refusal, &ignored) == VOUCH_OK) {
-		PQfinish(connection);
+			   &refusal, &ignored) == VOUCH_OK)
 		return VOUCH_REFUSAL_NONE;
-	}
 	if (refusal.state[0] == '\0' &&
 	    is_left_by_client(config, member, &refusal, &ignored, deadline))
 		return VOUCH_REFUSAL_ENTRY;

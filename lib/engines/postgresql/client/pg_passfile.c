@@ -103,7 +103,7 @@ static int file_inspect(const struct vouch_config *config,
 			struct found *found)
 {
 	FILE *file = fopen(config->passfile, "re");
-	char *line = NULL;
+	VOUCH_OWNED_TEXT(line) = NULL;
 	size_t size = 0;
 
 	memset(found, 0, sizeof(*found));
@@ -122,7 +122,6 @@ static int file_inspect(const struct vouch_config *config,
 	}
 	if (line)
 		explicit_bzero(line, size);
-	free(line);
 	(void)fclose(file);
 	return 1;
 }

@@ -201,13 +201,9 @@ static enum vouch_error_code results_collect(PGconn *connection,
 char *vouch__pg_execute_text(PGconn *connection, const char *const *values,
 			     int count)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 	int failed = 0;
 
-	if (!out)
-		return NULL;
 	fputs("EXECUTE one", out);
 	for (int i = 0; i < count; i++) {
 		char *literal = values[i]

@@ -162,7 +162,7 @@ void vouch__pg_tls_put(const struct vouch_config *config, FILE *out)
 void vouch__pg_tls_append(const struct vouch_config *config, char *text,
 			  size_t size)
 {
-	char *more = NULL;
+	VOUCH_OWNED_TEXT(more) = NULL;
 	size_t length = 0, used = strlen(text);
 	FILE *out = open_memstream(&more, &length);
 	int whole = 0;
@@ -175,7 +175,6 @@ void vouch__pg_tls_append(const struct vouch_config *config, char *text,
 		memcpy(text + used, more, length + 1);
 	else
 		(void)snprintf(text, size, "=");
-	free(more);
 }
 
 void vouch__pg_tls_put_lines(const struct vouch_config *config, FILE *out)

@@ -42,6 +42,9 @@ vouch__pg_file_read(const struct vouch_config *config, const char *name,
 /* The same for a text, which gets a terminating zero. It is empty after an
  * error. */
 VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(text_read) vouch__pg_text_read;
+/* Returns true if the file contains exactly this short text. */
+int vouch__pg_file_is(const struct vouch_config *config, const char *name,
+		      const char *wanted);
 /* Both return false if an error hides whether the file is there. */
 int vouch__pg_file_exists(const struct vouch_config *config, const char *name);
 int vouch__pg_file_is_missing(const struct vouch_config *config,
@@ -49,6 +52,9 @@ int vouch__pg_file_is_missing(const struct vouch_config *config,
 /* Returns true if the directory is empty or missing. One that cannot be read is
  * not empty. */
 int vouch__pg_directory_is_empty(const char *path);
+/* The server sets a directory's permissions, which only the owner can do. */
+int vouch__pg_is_own_directory(const struct vouch_config *config,
+			       const char *place);
 /* Old content or new content, never a third; durable when it returns. */
 VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(file_replace) vouch__pg_file_replace;
 /* Present (empty when it was not) and durable. */
@@ -208,8 +214,6 @@ int vouch__path_resolve(const char *directory, const char *name,
  * and its tablespaces. A base backup replaces the files there too, so
  * each is checked before anything is removed (P6-S1).
  */
-
-struct json_object;
 
 enum { VOUCH_PG_SPACES_MAX = 256 };
 

@@ -117,6 +117,16 @@ enum vouch_error_code vouch__pg_text_read(const struct vouch_config *config,
 	return code;
 }
 
+int vouch__pg_file_is(const struct vouch_config *config, const char *name,
+		      const char *wanted)
+{
+	char text[VOUCH_TEXT_SIZE];
+
+	return vouch__pg_text_read(config, name, text, sizeof(text), NULL) ==
+		       VOUCH_OK &&
+	       strcmp(text, wanted) == 0;
+}
+
 int vouch__pg_file_exists(const struct vouch_config *config, const char *name)
 {
 	char path[2 * VOUCH_PATH_SIZE];

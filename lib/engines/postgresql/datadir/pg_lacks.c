@@ -25,8 +25,8 @@ enum {
 	CONTENT_MAX = HEADER + 16 + OID + VOUCH_PATH_SIZE,
 };
 
-/* The server sets its permissions, which the owner alone can do. */
-static int is_ready(const struct vouch_config *config, const char *place)
+int vouch__pg_is_own_directory(const struct vouch_config *config,
+			       const char *place)
 {
 	struct stat seen;
 
@@ -81,7 +81,7 @@ static int is_lacking(const struct vouch_config *config,
 			       vouch__pg_wal_content(wal, record, content,
 						     sizeof(content)),
 			       place) &&
-	       !is_ready(config, place);
+	       !vouch__pg_is_own_directory(config, place);
 }
 
 /* From the record that was last replayed on, as far as anybody knows: what lies
@@ -168,7 +168,7 @@ int vouch__pg_lacks(const struct vouch_config *config,
 		    struct vouch_deadline deadline, int ahead,
 		    struct vouch_lack *lack)
 {
-	if (lack->is_new && !is_ready(config, lack->place))
+	if (lack->is_new && !vouch__pg_is_own_directory(config, lack->place))
 		return 1;
 	lack->is_new = 0;
 	if (vouch__pg_version_check(config, VOUCH_IGNORED) ==

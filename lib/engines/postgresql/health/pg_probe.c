@@ -419,7 +419,7 @@ enum vouch_error_code vouch__pg_probe_position(
 	struct vouch_error *error)
 {
 	struct epoch epoch;
-	PGconn *connection;
+	VOUCH_PG_CONNECTION(connection);
 	enum vouch_error_code code =
 		strcmp(member->name, config->node) == 0
 			? vouch__pg_connect_local(config, deadline, &connection,
@@ -433,7 +433,6 @@ enum vouch_error_code vouch__pg_probe_position(
 				 &epoch, error);
 	else if (code == VOUCH_E_BUSY)
 		code = sender_ask(config, member, deadline, probe, error);
-	PQfinish(connection);
 	if (code == VOUCH_OK)
 		probe->condition = VOUCH_PRESENT;
 	return code;

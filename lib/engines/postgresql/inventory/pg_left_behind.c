@@ -120,14 +120,13 @@ static int has_unlogged(const struct vouch_inventory *inventory,
 static int relations_list(const struct listing *it, const char *database)
 {
 	const struct vouch_handover *handover = it->handover;
-	PGconn *connection = NULL;
+	VOUCH_PG_CONNECTION(connection);
 	VOUCH_PG_RESULT(result);
 
 	if (vouch__pg_connect_database(handover->config, database,
 				       handover->deadline, &connection,
 				       VOUCH_IGNORED) == VOUCH_OK)
 		result = ask(it, connection, relations_sql);
-	PQfinish(connection);
 	for (int row = 0; result && row < PQntuples(result); row++) {
 		const char *name = PQgetvalue(result, row, 0);
 		const char *kind = PQgetvalue(result, row, 1);

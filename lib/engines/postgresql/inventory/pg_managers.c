@@ -11,7 +11,6 @@
 #include "common/program.h"
 #include "common/file_system.h"
 #include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/inventory/collectors.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/server/process.h"
 

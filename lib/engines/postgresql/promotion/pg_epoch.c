@@ -413,10 +413,9 @@ static enum vouch_error_code reach(const struct vouch_config *config,
 	code = database_ensure(config, *connection, deadline, error);
 	PQfinish(*connection);
 	*connection = NULL;
-	return code == VOUCH_OK
-		       ? vouch__pg_connect_local(config, deadline, connection,
-						 NULL, error)
-		       : code;
+	VOUCH_TRY(code);
+	return vouch__pg_connect_local(config, deadline, connection, NULL,
+				       error);
 }
 
 /* Returns true if the epoch's rows are complete, so that only privileges can be
@@ -537,6 +536,52 @@ single_user_write(const struct vouch_config *config, PGconn *connection,
 	return vouch__pg_single_user_run(config, sql, deadline, error);
 }
 
+/* clang-format off */
+/* The statements that grant what is lacking, or null. They wait for no standby,
+ * since none may be able to follow without them. */
+static const char question[] =
+	"SELECT 'SET LOCAL synchronous_commit = local; ' ||"
+	" string_agg(format('GRANT %s TO %I', l.what, r.rolname), '; ')"
+	" FROM pg_authid r, LATERAL ("
+	"SELECT 'SELECT ON ' || t FROM unnest('{pg_class,pg_namespace,"
+	"pg_database,pg_db_role_setting,pg_roles,pg_locks,pg_stat_activity,"
+	"pg_replication_slots,pg_settings,pg_tablespace,pg_collation,"
+	"pg_index,pg_partitioned_table,pg_proc}'::text[]) t"
+	" WHERE NOT has_table_privilege(r.oid, t, 'SELECT')"
+	" UNION ALL SELECT 'EXECUTE ON FUNCTION ' || f"
+	" FROM unnest('{pg_show_all_settings(),pg_lock_status(),"
+	"pg_control_system(),pg_get_replication_slots(),"
+	"pg_stat_get_activity(int4)}'::text[]) f"
+	" WHERE NOT has_function_privilege(r.oid, f, 'EXECUTE')) l(what)"
+	" WHERE r.rolname = $1";
+/* clang-format on */
+
+/* Outside of a transaction. Where nothing is lacking, nothing is written. */
+static void catalogs_grant(const struct vouch_config *config,
+			   PGconn *connection, struct vouch_deadline deadline)
+{
+	const char *const role[] = { config->repl_user };
+	struct vouch_error error = { 0 };
+	VOUCH_PG_RESULT(result);
+	enum vouch_error_code code = vouch__pg_query(
+		connection, question, role, 1, deadline, &result, NULL, &error);
+
+	if (code == VOUCH_OK && !PQgetisnull(result, 0, 0)) {
+		vouch__log(
+			LOG_WARNING,
+			"P6-S1: privileges that the other nodes need to query "
+			"this node were revoked. vouch grants them again: %s",
+			PQgetvalue(result, 0, 0));
+		code = vouch__pg_ddl(connection, PQgetvalue(result, 0, 0),
+				     deadline, NULL, &error);
+	}
+	if (code != VOUCH_OK)
+		vouch__log(LOG_WARNING,
+			   "role %s may lack privileges on the system "
+			   "catalogs: %s",
+			   config->repl_user, error.text);
+}
+
 static enum vouch_error_code epoch_check(const struct vouch_epoch *epoch,
 					 struct vouch_error *error)
 {
@@ -575,7 +620,7 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	if (why == VOUCH_EPOCH_AGAIN &&
 	    stands_whole(connection, epoch, deadline)) {
 		others_let_in(config, connection, 1, deadline);
-		vouch__pg_catalogs_grant(config, connection, deadline);
+		catalogs_grant(config, connection, deadline);
 		return VOUCH_OK;
 	}
 	code = rows_write(config, connection, epoch, members, why, deadline,
@@ -593,57 +638,9 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	others_let_in(config, connection, is_new, deadline);
 	if (why == VOUCH_EPOCH_PROMOTED && epoch->timeline % DELETE_EVERY == 0)
 		old_rows_delete(connection, deadline);
-	vouch__pg_catalogs_grant(config, connection, deadline);
+	catalogs_grant(config, connection, deadline);
 	vouch__pg_module_record(connection, epoch->epoch, deadline);
 	return VOUCH_OK;
-}
-
-/* --- Privileges on the system catalogs --- */
-
-/* clang-format off */
-/* The statements that grant what is lacking, or null. They wait for no standby,
- * since none may be able to follow without them. */
-static const char question[] =
-	"SELECT 'SET LOCAL synchronous_commit = local; ' ||"
-	" string_agg(format('GRANT %s TO %I', l.what, r.rolname), '; ')"
-	" FROM pg_authid r, LATERAL ("
-	"SELECT 'SELECT ON ' || t FROM unnest('{pg_class,pg_namespace,"
-	"pg_database,pg_db_role_setting,pg_roles,pg_locks,pg_stat_activity,"
-	"pg_replication_slots,pg_settings,pg_tablespace,pg_collation,"
-	"pg_index,pg_partitioned_table,pg_proc}'::text[]) t"
-	" WHERE NOT has_table_privilege(r.oid, t, 'SELECT')"
-	" UNION ALL SELECT 'EXECUTE ON FUNCTION ' || f"
-	" FROM unnest('{pg_show_all_settings(),pg_lock_status(),"
-	"pg_control_system(),pg_get_replication_slots(),"
-	"pg_stat_get_activity(int4)}'::text[]) f"
-	" WHERE NOT has_function_privilege(r.oid, f, 'EXECUTE')) l(what)"
-	" WHERE r.rolname = $1";
-/* clang-format on */
-
-void vouch__pg_catalogs_grant(const struct vouch_config *config,
-			      PGconn *connection,
-			      struct vouch_deadline deadline)
-{
-	const char *const role[] = { config->repl_user };
-	struct vouch_error error = { 0 };
-	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code = vouch__pg_query(
-		connection, question, role, 1, deadline, &result, NULL, &error);
-
-	if (code == VOUCH_OK && !PQgetisnull(result, 0, 0)) {
-		vouch__log(
-			LOG_WARNING,
-			"P6-S1: privileges that the other nodes need to query "
-			"this node were revoked. vouch grants them again: %s",
-			PQgetvalue(result, 0, 0));
-		code = vouch__pg_ddl(connection, PQgetvalue(result, 0, 0),
-				     deadline, NULL, &error);
-	}
-	if (code != VOUCH_OK)
-		vouch__log(LOG_WARNING,
-			   "role %s may lack privileges on the system "
-			   "catalogs: %s",
-			   config->repl_user, error.text);
 }
 
 void vouch__pg_rights_renew(const struct vouch_config *config,
@@ -654,7 +651,7 @@ void vouch__pg_rights_renew(const struct vouch_config *config,
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	vouch__pg_catalogs_grant(config, connection, deadline);
+	catalogs_grant(config, connection, deadline);
 	vouch__pg_commits_offer(config, connection, deadline);
 	/* An earlier release's vouch.reload() does not know the module. */
 	if (config->loads_module)

@@ -58,8 +58,7 @@ static int contracts_get(const struct vouch_config *config,
 	for (size_t i = 0; i < count; i++) {
 		struct vouch_contract_row row = { 0 };
 
-		if (!contract_get(config, json_object_array_get_idx(rows, i),
-				  &row)) {
+		if (!contract_get(config, vouch__json_at(rows, i), &row)) {
 			needs_barrier = 1;
 			continue;
 		}

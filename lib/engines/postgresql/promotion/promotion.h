@@ -55,10 +55,6 @@ VOUCH_PG_IMPLEMENTS(epoch_write) vouch__pg_epoch_write;
  * could be proven without them (P6-S1).
  */
 
-/* Outside of a transaction. Where nothing is lacking, nothing is written. */
-void vouch__pg_catalogs_grant(const struct vouch_config *config,
-			      PGconn *connection,
-			      struct vouch_deadline deadline);
 /* The same over a connection of its own. */
 VOUCH_PG_IMPLEMENTS(rights_renew) vouch__pg_rights_renew;
 

@@ -40,20 +40,6 @@ void vouch__pg_times_widen(struct vouch_commit_times *times, const char *time);
 void vouch__pg_branch_names(const struct vouch_config *config,
 			    struct vouch_diverged *branch);
 
-/* vouch__pg_branch_table() writes the rows of one table to `path`, and fills
- * in the table's names. Nothing is written for a table that turns out to be
- * internal. */
-struct vouch_pg_rows {
-	const struct vouch_config *server; /* a private one */
-	struct vouch_branch_table *table;
-	const char *xids; /* "{731,732}" */
-	const char *path;
-	struct vouch_deadline deadline;
-	char sqlstate[VOUCH_PG_STATE_SIZE]; /* of a COPY that failed */
-};
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_branch_table(struct vouch_pg_rows *job, struct vouch_error *error);
-
 /* Writes a file of rows for each table. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_branch_rows(const struct vouch_config *config,

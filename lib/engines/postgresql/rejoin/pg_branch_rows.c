@@ -10,6 +10,18 @@
 #include "engines/postgresql/rejoin/branch_parts.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 
+/* table_write() writes the rows of one table to `path`, and fills
+ * in the table's names. Nothing is written for a table that turns out to be
+ * internal. */
+struct vouch_pg_rows {
+	const struct vouch_config *server; /* a private one */
+	struct vouch_branch_table *table;
+	const char *xids; /* "{731,732}" */
+	const char *path;
+	struct vouch_deadline deadline;
+	char sqlstate[VOUCH_PG_STATE_SIZE]; /* of a COPY that failed */
+};
+
 /*
  * Writes the changed rows of one table to a CSV file.
  *
@@ -64,12 +76,8 @@ static const char settings_sql[] =
 /* Returns the condition for the places of the new rows; free() it. */
 static char *places_text(const struct vouch_branch_table *table)
 {
-	char *text = NULL;
-	size_t size;
-	FILE *out = open_memstream(&text, &size);
+	VOUCH_TEXT_STREAM(out, text);
 
-	if (!out)
-		return NULL;
 	if (table->tid_count == VOUCH_PG_TIDS_MAX) {
 		(void)fprintf(out, "ctid BETWEEN '(%u,0)' AND '(%u,65535)'",
 			      table->first_block, table->last_block);
@@ -153,8 +161,7 @@ static enum vouch_error_code rows_copy(struct vouch_pg_rows *job,
 	if (code == VOUCH_OK)
 		code = vouch__pg_copy_begin(connection, sql, deadline,
 					    job->sqlstate, error);
-	if (code != VOUCH_OK)
-		return code;
+	VOUCH_TRY(code);
 	out = fopen(job->path, "we");
 	if (out) {
 		code = rows_receive(job, connection, out, deadline, error);
@@ -162,8 +169,7 @@ static enum vouch_error_code rows_copy(struct vouch_pg_rows *job,
 		if (fclose(out) == 0 && !has_failed)
 			return code;
 	}
-	return vouch__error_set(error, VOUCH_E_IO, "%s: %s", job->path,
-				strerror(errno));
+	return vouch__error_set(error, VOUCH_E_IO, "%s: %m", job->path);
 }
 
 static int owner_copies(struct vouch_pg_rows *job, const PGresult *found)
@@ -196,8 +202,8 @@ static enum vouch_error_code table_copy(struct vouch_pg_rows *job,
 			 job->deadline, error);
 }
 
-enum vouch_error_code vouch__pg_branch_table(struct vouch_pg_rows *job,
-					     struct vouch_error *error)
+static enum vouch_error_code table_write(struct vouch_pg_rows *job,
+					 struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(found);
 	VOUCH_PG_CONNECTION(connection);
@@ -256,7 +262,7 @@ static enum vouch_error_code table_keep(struct reading *it,
 
 	VOUCH_PRINT(name, "rows-%u.csv", it->files + 1);
 	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/%s", it->folder, name));
-	code = vouch__pg_branch_table(&job, error);
+	code = table_write(&job, error);
 	if (code != VOUCH_OK) {
 		(void)unlink(path);
 		VOUCH_PRINT(table->not_kept, "%.200s", error->text);
@@ -321,8 +327,7 @@ enum vouch_error_code vouch__pg_branch_rows(const struct vouch_config *config,
 	if (log < 0)
 		return vouch__error_set(error, VOUCH_E_IO,
 					"could not create "
-					"server.log: %s",
-					strerror(errno));
+					"server.log: %m");
 	it->folder = folder;
 	it->deadline = deadline;
 	it->xids = xids = xids_text(branch->log);

@@ -189,21 +189,17 @@ static int archive_ask(const struct vouch_config *config,
  * timeline. */
 static int has_wal_from(const struct vouch_config *config, uint64_t start)
 {
-	struct vouch_pg_wal wal = VOUCH_PG_WAL_CLOSED;
+	VOUCH_PG_WAL(wal);
 	struct vouch_error ignored = { 0 };
 	struct vouch_pg_control control;
 	struct vouch_pg_record last;
-	const int has =
-		vouch__pg_control_read(config, &control, &ignored) ==
-			VOUCH_OK &&
-		vouch__pg_wal_open(config, &control,
-				   control.min_recovery_timeline, &wal,
-				   &ignored) == VOUCH_OK &&
-		vouch__pg_wal_last(&wal, start, &last, &ignored) == VOUCH_OK &&
-		last.timeline == control.min_recovery_timeline;
 
-	vouch__pg_wal_close(&wal);
-	return has;
+	return vouch__pg_control_read(config, &control, &ignored) == VOUCH_OK &&
+	       vouch__pg_wal_open(config, &control,
+				  control.min_recovery_timeline, &wal,
+				  &ignored) == VOUCH_OK &&
+	       vouch__pg_wal_last(&wal, start, &last, &ignored) == VOUCH_OK &&
+	       last.timeline == control.min_recovery_timeline;
 }
 
 /* pg_rewind also succeeds if it has done nothing, or if the server cannot

@@ -189,7 +189,7 @@ static int has_no_file_left(pid_t process)
 	const struct dirent *entry;
 	char path[64];
 	long taken = 0;
-	DIR *files;
+	VOUCH_OWNED_DIRECTORY(files) = NULL;
 
 	if (limit < 0)
 		return 0;
@@ -200,7 +200,6 @@ static int has_no_file_left(pid_t process)
 	while ((entry = readdir(files)) != NULL)
 		taken += entry->d_name[0] != '.' &&
 			 strtol(entry->d_name, NULL, 10) < limit;
-	(void)closedir(files);
 	return taken == limit;
 }
 

@@ -94,7 +94,7 @@ vouch__pg_restart(const struct vouch_config *config,
 {
 	struct vouch_clean_end end;
 	enum vouch_error_code code;
-	int log;
+	VOUCH_OWNED_FD(log) = -1;
 
 	if (arguments->failed)
 		return VOUCH_NO_MEMORY(error);
@@ -103,7 +103,6 @@ vouch__pg_restart(const struct vouch_config *config,
 	if (log < 0)
 		return VOUCH_E_IO;
 	code = server_run(config, arguments, how, log, deadline, error);
-	(void)close(log);
 	vouch__pg_standby_signal_try(config);
 	return code;
 }

@@ -90,16 +90,14 @@ static int collected_open(const struct vouch_config *config, const char *kind)
 void vouch__pg_end_reason(const struct vouch_config *config, int log,
 			  off_t from, char *line, size_t size)
 {
+	VOUCH_OWNED_FD(collected) = -1;
 	char text[PIECE], *last;
-	int collected;
 
 	piece_read(log, from, text, PIECE);
 	if (vouch__pg_end_reason_find(text, line, size))
 		return;
 	collected = collected_open(config, "stderr ");
 	piece_read(collected, 0, text, PIECE);
-	if (collected >= 0)
-		close(collected);
 	if (vouch__pg_end_reason_find(text, line, size))
 		return;
 	piece_read(log, from, text, PIECE);

@@ -28,64 +28,6 @@ enum {
 	KILL_MS = 1000,
 };
 
-/* The postmaster exits last, and the kernel reports that. Scanning all
- * processes repeatedly would slow down the shutdown checkpoint. */
-static void postmaster_wait(const struct vouch_config *config, pid_t postmaster,
-			    struct vouch_deadline deadline,
-			    struct vouch_pg_stop_helped *helped)
-{
-	struct pollfd watched = { .events = POLLIN };
-	int left;
-
-	watched.fd = (int)syscall(SYS_pidfd_open, postmaster, 0);
-	if (watched.fd < 0)
-		return;
-	while ((left = vouch__deadline_left_ms(deadline)) > 0 &&
-	       poll(&watched, 1, left < HELP_MS ? left : HELP_MS) == 0)
-		vouch__pg_stop_help(config, postmaster, helped);
-	(void)close(watched.fd);
-}
-
-/* Waits until no process is left. Without their postmaster, the children
- * exit at once or never: the logging collector stays while anybody can send
- * it messages. So the first pauses are short. */
-static enum vouch_error_code gone_wait(const struct vouch_config *config,
-				       struct vouch_deadline deadline,
-				       struct vouch_pg_stop_helped *helped,
-				       struct vouch_error *error)
-{
-	struct vouch_pg_processes processes;
-	pid_t awaited = 0;
-	int orphaned = 0, pause_ms = 1;
-
-	for (;;) {
-		VOUCH_TRY(
-			vouch__pg_processes_observe(config, &processes, error));
-		if (processes.count == 0)
-			return VOUCH_OK;
-		if (processes.postmaster <= 0 && !orphaned) {
-			deadline = vouch__deadline_within(deadline, ORPHANS_MS);
-			orphaned = 1;
-		}
-		if (vouch__deadline_left_ms(deadline) == 0)
-			return vouch__error_set(error, VOUCH_E_TIMEOUT,
-						"PostgreSQL did not stop in "
-						"time, and %u of its processes "
-						"are still running",
-						processes.count);
-		if (processes.postmaster > 0 &&
-		    processes.postmaster != awaited) {
-			postmaster_wait(config, processes.postmaster, deadline,
-					helped);
-		} else {
-			(void)vouch__wait(deadline, pause_ms);
-			if (pause_ms < PAUSE_MS)
-				pause_ms *= 2;
-		}
-		awaited = processes.postmaster;
-	}
-}
-
 static enum vouch_error_code signal_send(pid_t postmaster, int number,
 					 struct vouch_error *error)
 {
@@ -98,178 +40,11 @@ static enum vouch_error_code signal_send(pid_t postmaster, int number,
 	return VOUCH_OK;
 }
 
-/* A suspended server handles no signal, so all of its processes are continued.
- * But the workers that are suspended here must not be. That is possible only if
- * the server has answered, and so is not suspended itself. */
-static enum vouch_error_code fast_request(const struct vouch_config *config,
-					  pid_t postmaster, int has_answered,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
-{
-	struct vouch_pg_control control;
-	struct vouch_pg_processes processes;
-	int suspended = 0;
-
-	if (has_answered &&
-	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) ==
-		    VOUCH_OK &&
-	    control.state == VOUCH_PG_IN_PRODUCTION)
-		suspended = vouch__pg_waiters_suspend(postmaster, deadline);
-	VOUCH_TRY(signal_send(postmaster, SIGINT, error));
-	if (suspended > 0)
-		return VOUCH_OK;
-	return vouch__pg_processes_signal(config, SIGCONT, &processes, error);
-}
-
 static enum vouch_error_code immediate_request(pid_t postmaster,
 					       struct vouch_error *error)
 {
 	VOUCH_TRY(signal_send(postmaster, SIGQUIT, error));
 	return signal_send(postmaster, SIGCONT, error);
-}
-
-/* Time set aside for the immediate shutdown, which gives children 5 s. */
-static int reserve_ms(struct vouch_deadline deadline)
-{
-	int quarter = vouch__deadline_left_ms(deadline) / 4;
-
-	return quarter < RESERVE_MAX_MS ? quarter : RESERVE_MAX_MS;
-}
-
-/* Fast, and near the deadline immediate. `unit`: whose service it ran in. */
-static enum vouch_error_code bring_down(const struct vouch_config *config,
-					struct vouch_deadline deadline,
-					char unit[VOUCH_PATH_SIZE],
-					struct vouch_pg_stop_helped *helped,
-					struct vouch_error *error)
-{
-	struct vouch_deadline polite = {
-		.at_ms = deadline.at_ms - reserve_ms(deadline),
-	};
-	struct vouch_pg_processes processes;
-	enum vouch_error_code code;
-
-	unit[0] = '\0';
-	VOUCH_TRY(vouch__pg_processes_observe(config, &processes, error));
-	if (processes.count == 0)
-		return VOUCH_OK;
-	if (processes.postmaster > 0) {
-		vouch__pg_unit_find(processes.postmaster, unit);
-		vouch__pg_stop_helped_begin(config, polite, helped);
-		code = fast_request(config, processes.postmaster,
-				    helped->readers_known, polite, error);
-		if (code == VOUCH_OK)
-			code = gone_wait(config, polite, helped, error);
-		if (code != VOUCH_E_TIMEOUT)
-			return code;
-		VOUCH_TRY(
-			vouch__pg_processes_observe(config, &processes, error));
-	}
-	if (processes.postmaster > 0)
-		VOUCH_TRY(immediate_request(processes.postmaster, error));
-	code = gone_wait(
-		config,
-		(struct vouch_deadline){ .at_ms = deadline.at_ms - KILL_MS },
-		helped, error);
-	if (code != VOUCH_E_TIMEOUT)
-		return code;
-	/* Kills the processes that ignore an immediate shutdown too, for
-	 * example on a hanging disk. The WAL then ends as after a crash. */
-	VOUCH_TRY(
-		vouch__pg_processes_signal(config, SIGKILL, &processes, error));
-	return gone_wait(config, deadline, helped, error);
-}
-
-/* The shutdown was clean only if the last WAL record is the shutdown
- * checkpoint that pg_control names. */
-static enum vouch_error_code seal_find(const struct vouch_config *config,
-				       const struct vouch_pg_control *control,
-				       struct vouch_clean_end *end,
-				       struct vouch_error *error)
-{
-	struct vouch_pg_record record, next;
-	VOUCH_PG_WAL(wal);
-	enum vouch_error_code code;
-
-	VOUCH_TRY(vouch__pg_wal_open(
-		config, control, control->checkpoint_timeline, &wal, error));
-	VOUCH_TRY(vouch__pg_wal_record(&wal, control->checkpoint, 0, &record,
-				       error));
-	if (record.manager != VOUCH_PG_RMGR_XLOG ||
-	    record.info != VOUCH_PG_XLOG_SHUTDOWN ||
-	    record.timeline != control->checkpoint_timeline ||
-	    record.lsn != control->checkpoint)
-		return VOUCH_E_NOT_FOUND;
-	code = vouch__pg_wal_record(&wal, record.end, record.lsn, &next, error);
-	if (code == VOUCH_OK)
-		return VOUCH_E_NOT_FOUND; /* something follows it */
-	if (code != VOUCH_E_NOT_FOUND)
-		return code;
-	end->clean = VOUCH_YES;
-	end->timeline = record.timeline;
-	end->record_lsn = record.lsn;
-	end->record_crc = record.crc;
-	return VOUCH_OK;
-}
-
-static enum vouch_error_code ending_read(const struct vouch_config *config,
-					 uint64_t visible_xid,
-					 struct vouch_clean_end *end,
-					 struct vouch_error *error)
-{
-	struct vouch_pg_control control;
-	enum vouch_error_code code;
-
-	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
-	end->system_id = control.system_id;
-	end->clean = VOUCH_NO;
-	if (control.state != VOUCH_PG_SHUT_DOWN)
-		return VOUCH_OK;
-	code = seal_find(config, &control, end, error);
-	/* No transaction was running before the shutdown, or began during it.
-	 */
-	if (visible_xid != 0 && visible_xid == control.next_xid)
-		end->is_replicated = VOUCH_YES;
-	return code;
-}
-
-static uint32_t unarchived_count(const struct vouch_config *config)
-{
-	char path[VOUCH_PATH_SIZE + 32];
-	uint32_t count = 0;
-
-	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal/archive_status");
-	VOUCH_EACH_ENTRY (entry, path)
-		count += vouch__ends_with(entry->d_name, ".ready") != 0;
-	return count;
-}
-
-enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
-				     struct vouch_deadline deadline,
-				     struct vouch_clean_end *end,
-				     struct vouch_error *error)
-{
-	struct vouch_pg_stop_helped helped = { 0 };
-	char unit[VOUCH_PATH_SIZE];
-
-	memset(end, 0, sizeof(*end));
-	VOUCH_TRY(bring_down(config, deadline, unit, &helped, error));
-	/* Otherwise that systemd unit could stop the next server. */
-	vouch__pg_unit_await(
-		unit, vouch__deadline_within(
-			      deadline, vouch__deadline_left_ms(deadline) / 2));
-	/* The server is gone, so the stop has succeeded. If the end of its
-	 * WAL cannot be read, there is only no seal. How the processes
-	 * exited does not matter: pg_control and the WAL show whether
-	 * anything was still to be written. */
-	if (ending_read(config, helped.visible_xid, end, VOUCH_IGNORED) !=
-	    VOUCH_OK) {
-		memset(end, 0, sizeof(*end));
-		end->clean = VOUCH_UNKNOWN;
-	}
-	if (helped.asked_ms != 0 && end->clean == VOUCH_YES)
-		end->unarchived = unarchived_count(config);
-	return VOUCH_OK;
 }
 
 /* --- What a stopping server waits for --- */
@@ -304,9 +79,11 @@ static int readers_keep(const PGresult *result,
 	return 1;
 }
 
-void vouch__pg_stop_helped_begin(const struct vouch_config *config,
-				 struct vouch_deadline deadline,
-				 struct vouch_pg_stop_helped *helped)
+/* Call this before the shutdown is requested, since the server answers no
+ * query afterwards. */
+static void help_begin(const struct vouch_config *config,
+		       struct vouch_deadline deadline,
+		       struct vouch_pg_stop_helped *helped)
 {
 	/* clang-format off */
 	static const char sql[] =
@@ -408,8 +185,9 @@ commands_in_the_way(const struct vouch_config *config, pid_t postmaster,
 	return others;
 }
 
-void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
-			 struct vouch_pg_stop_helped *helped)
+/* Now and then while it stops. */
+static void stop_help(const struct vouch_config *config, pid_t postmaster,
+		      struct vouch_pg_stop_helped *helped)
 {
 	uint64_t now = vouch__clock_steady_ms();
 	struct vouch_pg_control control;
@@ -443,38 +221,15 @@ void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
 		(void)immediate_request(postmaster, VOUCH_IGNORED);
 }
 
-/* --- Checkpoints before the stop --- */
-
-/* A server that is stopped writes out first what it has only in memory, and no
- * client can write meanwhile: seconds or minutes, depending on the memory and
- * the disk. Asked before, it does most of that while clients go on. */
-
-enum { SHORT_MS = 1000 };
-
-enum vouch_error_code vouch__pg_stop_prepare(const struct vouch_config *config,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error)
-{
-	VOUCH_PG_POOLED(connection, config, NULL);
-	uint64_t took = UINT64_MAX, before;
-	enum vouch_error_code code;
-
-	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
-				      error));
-	/* Clients change more while a checkpoint takes its time. So another one
-	 * follows a long one, for as long as they get shorter. */
-	do {
-		const uint64_t began = vouch__clock_steady_ms();
-
-		code = vouch__pg_command(connection, "CHECKPOINT", deadline,
-					 error);
-		before = took;
-		took = vouch__clock_steady_ms() - began;
-	} while (code == VOUCH_OK && took > SHORT_MS && took < before / 4 * 3);
-	return code;
-}
-
 /* --- The systemd service --- */
+
+/*
+ * A server may have been started in a systemd service. When that server
+ * stops for any reason, systemd runs the service's stop command. On Debian
+ * that is `pg_ctlcluster stop`, which would stop whatever runs in the data
+ * directory by then. systemd removes the service's control group when it has
+ * finished.
+ */
 
 enum { GROUPS_ROOM = 8192 };
 
@@ -507,7 +262,9 @@ static int is_service(const char *path, size_t length)
 	return length > end && strncmp(path + length - end, service, end) == 0;
 }
 
-void vouch__pg_unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE])
+/* The directory of the service's control group; empty: it is in none, or in the
+ * one of this very process. */
+static void unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE])
 {
 	char its[GROUPS_ROOM], own[GROUPS_ROOM];
 
@@ -532,7 +289,8 @@ void vouch__pg_unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE])
 	group[0] = '\0';
 }
 
-void vouch__pg_unit_await(const char *group, struct vouch_deadline deadline)
+/* Waits until the service has stopped, or until the deadline. */
+static void unit_await(const char *group, struct vouch_deadline deadline)
 {
 	while (group[0] != '\0' && access(group, F_OK) == 0)
 		if (!vouch__wait(deadline, PAUSE_MS))
@@ -540,4 +298,260 @@ void vouch__pg_unit_await(const char *group, struct vouch_deadline deadline)
 	/* Debian's stop command has failed, because the server was gone. */
 	if (group[0] != '\0')
 		vouch__systemd_failure_reset(strrchr(group, '/') + 1);
+}
+
+/* --- The stop --- */
+
+/* The postmaster exits last, and the kernel reports that. Scanning all
+ * processes repeatedly would slow down the shutdown checkpoint. */
+static void postmaster_wait(const struct vouch_config *config, pid_t postmaster,
+			    struct vouch_deadline deadline,
+			    struct vouch_pg_stop_helped *helped)
+{
+	struct pollfd watched = { .events = POLLIN };
+	int left;
+
+	watched.fd = (int)syscall(SYS_pidfd_open, postmaster, 0);
+	if (watched.fd < 0)
+		return;
+	while ((left = vouch__deadline_left_ms(deadline)) > 0 &&
+	       poll(&watched, 1, left < HELP_MS ? left : HELP_MS) == 0)
+		stop_help(config, postmaster, helped);
+	(void)close(watched.fd);
+}
+
+/* Waits until no process is left. Without their postmaster, the children
+ * exit at once or never: the logging collector stays while anybody can send
+ * it messages. So the first pauses are short. */
+static enum vouch_error_code gone_wait(const struct vouch_config *config,
+				       struct vouch_deadline deadline,
+				       struct vouch_pg_stop_helped *helped,
+				       struct vouch_error *error)
+{
+	struct vouch_pg_processes processes;
+	pid_t awaited = 0;
+	int orphaned = 0, pause_ms = 1;
+
+	for (;;) {
+		VOUCH_TRY(
+			vouch__pg_processes_observe(config, &processes, error));
+		if (processes.count == 0)
+			return VOUCH_OK;
+		if (processes.postmaster <= 0 && !orphaned) {
+			deadline = vouch__deadline_within(deadline, ORPHANS_MS);
+			orphaned = 1;
+		}
+		if (vouch__deadline_left_ms(deadline) == 0)
+			return vouch__error_set(error, VOUCH_E_TIMEOUT,
+						"PostgreSQL did not stop in "
+						"time, and %u of its processes "
+						"are still running",
+						processes.count);
+		if (processes.postmaster > 0 &&
+		    processes.postmaster != awaited) {
+			postmaster_wait(config, processes.postmaster, deadline,
+					helped);
+		} else {
+			(void)vouch__wait(deadline, pause_ms);
+			if (pause_ms < PAUSE_MS)
+				pause_ms *= 2;
+		}
+		awaited = processes.postmaster;
+	}
+}
+
+/* A suspended server handles no signal, so all of its processes are continued.
+ * But the workers that are suspended here must not be. That is possible only if
+ * the server has answered, and so is not suspended itself. */
+static enum vouch_error_code fast_request(const struct vouch_config *config,
+					  pid_t postmaster, int has_answered,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	struct vouch_pg_control control;
+	struct vouch_pg_processes processes;
+	int suspended = 0;
+
+	if (has_answered &&
+	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) ==
+		    VOUCH_OK &&
+	    control.state == VOUCH_PG_IN_PRODUCTION)
+		suspended = vouch__pg_waiters_suspend(postmaster, deadline);
+	VOUCH_TRY(signal_send(postmaster, SIGINT, error));
+	if (suspended > 0)
+		return VOUCH_OK;
+	return vouch__pg_processes_signal(config, SIGCONT, &processes, error);
+}
+
+/* Time set aside for the immediate shutdown, which gives children 5 s. */
+static int reserve_ms(struct vouch_deadline deadline)
+{
+	int quarter = vouch__deadline_left_ms(deadline) / 4;
+
+	return quarter < RESERVE_MAX_MS ? quarter : RESERVE_MAX_MS;
+}
+
+/* Fast, and near the deadline immediate. `unit`: whose service it ran in. */
+static enum vouch_error_code bring_down(const struct vouch_config *config,
+					struct vouch_deadline deadline,
+					char unit[VOUCH_PATH_SIZE],
+					struct vouch_pg_stop_helped *helped,
+					struct vouch_error *error)
+{
+	struct vouch_deadline polite = {
+		.at_ms = deadline.at_ms - reserve_ms(deadline),
+	};
+	struct vouch_pg_processes processes;
+	enum vouch_error_code code;
+
+	unit[0] = '\0';
+	VOUCH_TRY(vouch__pg_processes_observe(config, &processes, error));
+	if (processes.count == 0)
+		return VOUCH_OK;
+	if (processes.postmaster > 0) {
+		unit_find(processes.postmaster, unit);
+		help_begin(config, polite, helped);
+		code = fast_request(config, processes.postmaster,
+				    helped->readers_known, polite, error);
+		if (code == VOUCH_OK)
+			code = gone_wait(config, polite, helped, error);
+		if (code != VOUCH_E_TIMEOUT)
+			return code;
+		VOUCH_TRY(
+			vouch__pg_processes_observe(config, &processes, error));
+	}
+	if (processes.postmaster > 0)
+		VOUCH_TRY(immediate_request(processes.postmaster, error));
+	code = gone_wait(
+		config,
+		(struct vouch_deadline){ .at_ms = deadline.at_ms - KILL_MS },
+		helped, error);
+	if (code != VOUCH_E_TIMEOUT)
+		return code;
+	/* Kills the processes that ignore an immediate shutdown too, for
+	 * example on a hanging disk. The WAL then ends as after a crash. */
+	VOUCH_TRY(
+		vouch__pg_processes_signal(config, SIGKILL, &processes, error));
+	return gone_wait(config, deadline, helped, error);
+}
+
+/* The shutdown was clean only if the last WAL record is the shutdown
+ * checkpoint that pg_control names. */
+static enum vouch_error_code seal_find(const struct vouch_config *config,
+				       const struct vouch_pg_control *control,
+				       struct vouch_clean_end *end,
+				       struct vouch_error *error)
+{
+	struct vouch_pg_record record, next;
+	VOUCH_PG_WAL(wal);
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_wal_open(
+		config, control, control->checkpoint_timeline, &wal, error));
+	VOUCH_TRY(vouch__pg_wal_record(&wal, control->checkpoint, 0, &record,
+				       error));
+	if (record.manager != VOUCH_PG_RMGR_XLOG ||
+	    record.info != VOUCH_PG_XLOG_SHUTDOWN ||
+	    record.timeline != control->checkpoint_timeline ||
+	    record.lsn != control->checkpoint)
+		return VOUCH_E_NOT_FOUND;
+	code = vouch__pg_wal_record(&wal, record.end, record.lsn, &next, error);
+	if (code == VOUCH_OK)
+		return VOUCH_E_NOT_FOUND; /* something follows it */
+	if (code != VOUCH_E_NOT_FOUND)
+		return code;
+	end->clean = VOUCH_YES;
+	end->timeline = record.timeline;
+	end->record_lsn = record.lsn;
+	end->record_crc = record.crc;
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code ending_read(const struct vouch_config *config,
+					 uint64_t visible_xid,
+					 struct vouch_clean_end *end)
+{
+	struct vouch_pg_control control;
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_control_read(config, &control, VOUCH_IGNORED));
+	end->system_id = control.system_id;
+	end->clean = VOUCH_NO;
+	if (control.state != VOUCH_PG_SHUT_DOWN)
+		return VOUCH_OK;
+	code = seal_find(config, &control, end, VOUCH_IGNORED);
+	/* No transaction was running before the shutdown, or began during it.
+	 */
+	if (visible_xid != 0 && visible_xid == control.next_xid)
+		end->is_replicated = VOUCH_YES;
+	return code;
+}
+
+static uint32_t unarchived_count(const struct vouch_config *config)
+{
+	char path[VOUCH_PATH_SIZE + 32];
+	uint32_t count = 0;
+
+	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal/archive_status");
+	VOUCH_EACH_ENTRY (entry, path)
+		count += vouch__ends_with(entry->d_name, ".ready") != 0;
+	return count;
+}
+
+enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
+				     struct vouch_deadline deadline,
+				     struct vouch_clean_end *end,
+				     struct vouch_error *error)
+{
+	struct vouch_pg_stop_helped helped = { 0 };
+	char unit[VOUCH_PATH_SIZE];
+
+	memset(end, 0, sizeof(*end));
+	VOUCH_TRY(bring_down(config, deadline, unit, &helped, error));
+	/* Otherwise that systemd unit could stop the next server. */
+	unit_await(unit,
+		   vouch__deadline_within(
+			   deadline, vouch__deadline_left_ms(deadline) / 2));
+	/* The server is gone, so the stop has succeeded. If the end of its
+	 * WAL cannot be read, there is only no seal. How the processes
+	 * exited does not matter: pg_control and the WAL show whether
+	 * anything was still to be written. */
+	if (ending_read(config, helped.visible_xid, end) != VOUCH_OK) {
+		memset(end, 0, sizeof(*end));
+		end->clean = VOUCH_UNKNOWN;
+	}
+	if (helped.asked_ms != 0 && end->clean == VOUCH_YES)
+		end->unarchived = unarchived_count(config);
+	return VOUCH_OK;
+}
+
+/* --- Checkpoints before the stop --- */
+
+/* A server that is stopped writes out first what it has only in memory, and no
+ * client can write meanwhile: seconds or minutes, depending on the memory and
+ * the disk. Asked before, it does most of that while clients go on. */
+
+enum { SHORT_MS = 1000 };
+
+enum vouch_error_code vouch__pg_stop_prepare(const struct vouch_config *config,
+					     struct vouch_deadline deadline,
+					     struct vouch_error *error)
+{
+	VOUCH_PG_POOLED(connection, config, NULL);
+	uint64_t took = UINT64_MAX, before;
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
+				      error));
+	/* Clients change more while a checkpoint takes its time. So another one
+	 * follows a long one, for as long as they get shorter. */
+	do {
+		const uint64_t began = vouch__clock_steady_ms();
+
+		code = vouch__pg_command(connection, "CHECKPOINT", deadline,
+					 error);
+		before = took;
+		took = vouch__clock_steady_ms() - began;
+	} while (code == VOUCH_OK && took > SHORT_MS && took < before / 4 * 3);
+	return code;
 }

@@ -109,30 +109,6 @@ struct vouch_pg_stop_helped {
 	uint64_t visible_xid; /* see vouch__pg_visible_xid() */
 };
 
-/* Call this before the shutdown is requested, since the server answers no
- * query afterwards. */
-void vouch__pg_stop_helped_begin(const struct vouch_config *config,
-				 struct vouch_deadline deadline,
-				 struct vouch_pg_stop_helped *helped);
-/* Now and then while it stops. */
-void vouch__pg_stop_help(const struct vouch_config *config, pid_t postmaster,
-			 struct vouch_pg_stop_helped *helped);
-
-/*
- * A server may have been started in a systemd service. When that server
- * stops for any reason, systemd runs the service's stop command. On Debian
- * that is `pg_ctlcluster stop`, which would stop whatever runs in the data
- * directory by then. systemd removes the service's control group when it has
- * finished.
- */
-
-/* The directory of the service's control group; empty: it is in none, or in the
- * one of this very process. */
-void vouch__pg_unit_find(pid_t postmaster, char group[VOUCH_PATH_SIZE]);
-
-/* Waits until the service has stopped, or until the deadline. */
-void vouch__pg_unit_await(const char *group, struct vouch_deadline deadline);
-
 /*
  * A standby that refuses reads (P6-S3) has hot_standby=off pinned on its
  * command line. PostgreSQL refuses each client with "cannot connect now",

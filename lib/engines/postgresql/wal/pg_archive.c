@@ -154,9 +154,10 @@ int vouch__pg_recovery_finds(const struct vouch_config *config,
 		       VOUCH_ARCHIVE_STRAY;
 }
 
-int vouch__pg_archive_fetch(const struct vouch_config *config,
-			    const char *command, const char *file,
-			    struct vouch_deadline deadline)
+/* Runs the restore command, and keeps the file in pg_wal. Returns false if the
+ * archive lacks it. */
+static int archive_fetch(const struct vouch_config *config, const char *command,
+			 const char *file, struct vouch_deadline deadline)
 {
 	/* $4 the file's name in the end, which it has only when it is whole. */
 	static const char keeps[] =
@@ -264,8 +265,7 @@ static int archive_take(const struct backup *it)
 				       it->deadline, command,
 				       sizeof(command)) ||
 	    command[0] == '\0' ||
-	    !vouch__pg_archive_fetch(it->config, command, it->file,
-				     it->deadline))
+	    !archive_fetch(it->config, command, it->file, it->deadline))
 		return 0;
 	taken_report(it, "the WAL archive");
 	return 1;

@@ -253,7 +253,7 @@ void vouch__pg_history_files_prune(const struct vouch_config *config)
 {
 	struct vouch_pg_history_files files;
 	struct vouch_pg_control control;
-	int directory;
+	VOUCH_OWNED_FD(directory) = -1;
 
 	if (vouch__pg_history_files_list(config, &files, VOUCH_IGNORED) ==
 		    VOUCH_OK &&
@@ -261,15 +261,13 @@ void vouch__pg_history_files_prune(const struct vouch_config *config)
 	    vouch__pg_control_read(config, &control, VOUCH_IGNORED) ==
 		    VOUCH_OK &&
 	    vouch__pg_directory_open(config, &directory, VOUCH_IGNORED) ==
-		    VOUCH_OK) {
+		    VOUCH_OK)
 		for (size_t i = 0;
 		     i < files.count - FILES_KEPT &&
 		     files.timelines[i] < files.oldest_with_wal &&
 		     files.timelines[i] < control.checkpoint_timeline;
 		     i++)
 			file_remove(directory, files.timelines[i]);
-		(void)close(directory);
-	}
 	free(files.timelines);
 }
 

@@ -36,20 +36,11 @@ int vouch__pg_timeline_is_taken(const struct vouch_config *config,
 	return !vouch__pg_file_is_missing(config, names_of(timeline).path);
 }
 
-static int has_text(const struct vouch_config *config, const char *name,
-		    const char *wanted)
-{
-	char text[sizeof(PLACEHOLDER) + 1];
-
-	return vouch__pg_text_read(config, name, text, sizeof(text), NULL) ==
-		       VOUCH_OK &&
-	       strcmp(text, wanted) == 0;
-}
-
 static int is_placeholder(const struct vouch_config *config, uint32_t timeline)
 {
-	return has_text(config, names_of(timeline).path, PLACEHOLDER) ||
-	       has_text(config, names_of(timeline).path, SKIPPED);
+	return vouch__pg_file_is(config, names_of(timeline).path,
+				 PLACEHOLDER) ||
+	       vouch__pg_file_is(config, names_of(timeline).path, SKIPPED);
 }
 
 /* PostgreSQL syncs pg_wal when it creates the next timeline's files. */
@@ -146,7 +137,7 @@ static int attempt_find(const struct vouch_config *config, const char *status,
 			const char *const texts[ATTEMPTS])
 {
 	for (int i = ATTEMPTS - 1; i >= 0; i--)
-		if (has_text(config, status, texts[i]))
+		if (vouch__pg_file_is(config, status, texts[i]))
 			return i;
 	return -1;
 }

@@ -71,9 +71,8 @@ static enum vouch_error_code identity_make(const struct vouch_config *config,
 	    label_add(directory, text, size))
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_IO,
-				"could not identify data directory %s: "
-				"%s",
-				config->pgdata, strerror(errno));
+				"could not identify data directory %s: %m",
+				config->pgdata);
 }
 
 struct end {

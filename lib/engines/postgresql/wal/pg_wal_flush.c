@@ -69,7 +69,8 @@ static enum vouch_error_code segment_flush(const struct vouch_pg_wal *wal,
 {
 	const off_t cached = from - from % CACHE_UNIT;
 	char name[VOUCH_PG_SEGMENT_NAME_SIZE];
-	int fd, failure;
+	VOUCH_OWNED_FD(fd) = -1;
+	int failure;
 
 	vouch__pg_segment_name(wal->file_timeline, wal->segment,
 			       wal->segment_size, name);
@@ -77,8 +78,6 @@ static enum vouch_error_code segment_flush(const struct vouch_pg_wal *wal,
 	failure = fd >= 0 ? file_rewrite(fd, from, end) : errno;
 	if (failure == 0 || is_only_unwritable(failure))
 		failure = fdatasync(fd >= 0 ? fd : wal->fd) == 0 ? 0 : errno;
-	if (fd >= 0)
-		(void)close(fd);
 	if (failure == 0)
 		failure = posix_fadvise(wal->fd, cached,
 					roundup(end - cached, CACHE_UNIT),

@@ -165,12 +165,6 @@ enum vouch_archive_state
 vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 		      const char *file, struct vouch_deadline deadline);
 
-/* The same, but keeps the file in pg_wal. Returns false if the archive lacks
- * it. */
-int vouch__pg_archive_fetch(const struct vouch_config *config,
-			    const char *command, const char *file,
-			    struct vouch_deadline deadline);
-
 /* Before a start, fetches enough WAL to identify a backup that was restored
  * without any. Any other data directory stays as it is. VOUCH_E_NOT_FOUND
  * means that nobody has that WAL, and the error has the fix. */
