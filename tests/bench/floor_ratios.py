@@ -38,7 +38,7 @@ class Cluster:
     def settle(self) -> None:
         self.it.wait_for("all standbys stream", lambda: self.it.all_stream(len(self.lab.nodes) - 1) if not self.is_floor
                          else sum(map(self.it.streaming, self.lab.nodes)) == len(self.lab.nodes) - 1)
-        self.it.run("wait", "idle", "--timeout", "300")
+        self.it.run("wait", "idle")
 
     def commits(self) -> list[tuple[float, int]]:
         """Returns the time and the timeline of each commit that the current clients have had acknowledged."""

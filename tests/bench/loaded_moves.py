@@ -11,6 +11,7 @@ patroni: typing.Any = importlib.import_module("vouchlab.patroni")
 Lab = typing.Any
 
 LOAD_S, CLIENTS = 15, 16
+LOADED_WAIT_S = 900  # a standby may first have to replay a large backlog
 CLONE = ("crm_resource", "--resource", "pgsql-clone")
 # Each node runs pgbench whenever its own server is the primary.
 LOAD = """while [ -e /run/load ]; do
@@ -84,14 +85,14 @@ def move(it: Lab, system: str, event: str) -> Move:
         it.run("power", "off", old)
     else:
         switch_over(it, system, old)
-    it.wait_for("another node is the primary", lambda: it.promoted() not in (None, old), 900)
+    it.wait_for("another node is the primary", lambda: it.promoted() not in (None, old), wait_s=LOADED_WAIT_S)
     promoted = time.monotonic()
-    it.wait_for("a commit is acknowledged again", lambda: commits(it)[-1] > promoted + 1, 900)
+    it.wait_for("a commit is acknowledged again", lambda: commits(it)[-1] > promoted + 1, wait_s=LOADED_WAIT_S)
     load_stop(it)
     it.run("workload", "stop")
     it.run("verify")
     if system == "paf" and event == "switchover":
-        it.run("wait", "idle", "--timeout", "300")
+        it.run("wait", "idle")
         it.on(old, *CLONE, "--clear")
     times = commits(it)
     return Move(max(later - one for one, later in zip(times, times[1:]) if later > began), tps, busy)

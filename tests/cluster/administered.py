@@ -75,7 +75,7 @@ class Cluster:
 
     def wait_for_standbys(self) -> None:
         self.it.wait_for("a failover is possible", lambda: self.it.all_stream() and fresh.survives(self.it, self.primary()))
-        self.it.run("wait", "idle", "--timeout", "60")
+        self.it.run("wait", "idle")
 
     @contextlib.contextmanager
     def task(self, name: str, managed: bool = True) -> typing.Iterator[None]:
@@ -106,7 +106,7 @@ class Cluster:
         with self.task("a power cut"):
             old = self.primary()
             self.it.run("power", "off", old)
-            self.it.run("wait", "promoted", "--not", old, "--timeout", "60", timeout=fresh.PATIENCE_S)
+            self.it.run("wait", "promoted", "--not", old)
             self.it.run("power", "on", old)
 
     def upgrade(self) -> None:

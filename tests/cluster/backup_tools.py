@@ -154,7 +154,7 @@ class Site:
         try:
             self.run("n1", "export PGCTLTIMEOUT=280; dir=%s\n%s" % (COPY, start))
             self.it.wait_for("the recovery ends", lambda: has_stopped() or self.it.on(
-                "n1", "grep", "-q", "^ready", COPY + "/postmaster.pid"), fresh.PATIENCE_S)
+                "n1", "grep", "-q", "^ready", COPY + "/postmaster.pid"), wait_s=fresh.PATIENCE_S)
             if has_stopped():
                 raise Failed("the recovery failed: " + self.copy_log())
             yield

@@ -34,13 +34,13 @@ def reports(it: Lab) -> int:
 
 def monitor_is(it: Lab, attributes: str) -> None:
     it.on("n1", "cibadmin", "--replace", "--xml-text", MONITOR % attributes)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
 
 
 def watched(it: Lab) -> str:
     """The primary, once the cluster is whole and at rest."""
     it.wait_for("both standbys follow", it.all_stream)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     it.wait_for("the primary has a watcher", lambda: watchers(it, it.promoted() or "n1"))
     return str(it.promoted())
 

@@ -34,7 +34,7 @@ def migration(it: Lab, report: Report) -> None:
     report.check("guard: PAF's running primary is adopted", "n1 is the primary" in done.stdout,
                  done.stdout + done.stderr)
     it.on("n1", "cibadmin", "--modify", "--allow-create", "--xml-text", GUARD, "--scope", "resources")
-    it.wait_for("all servers were started through the guard", lambda: under_guard(it), 120)
+    it.wait_for("all servers were started through the guard", lambda: under_guard(it))
     report.check("guard: PAF's cluster runs under the guard", it.promoted() == "n1", it.promoted())
     shown = it.on("n1", "crm_resource", "--resource", "pgsql", "--query-xml").stdout
     report.check("guard: PAF's own parameters are untouched", 'name="pgdata"' in shown and 'name="bindir"' in shown, shown)

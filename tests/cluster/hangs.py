@@ -22,9 +22,9 @@ def status(it: Lab, node: str) -> str:
 
 
 def settled(it: Lab) -> str:
-    it.wait_for("both standbys stream", it.all_stream, 180)
+    it.wait_for("both standbys stream", it.all_stream)
     primary = str(it.promoted())
-    it.wait_for("both standbys can take over", lambda: "either can take over" in status(it, primary), 120)
+    it.wait_for("both standbys can take over", lambda: "either can take over" in status(it, primary))
     return primary
 
 

@@ -80,7 +80,7 @@ class Hypervisor:
                         "username": "lab", "password": "lab", "shell_timeout": 60}
             pairs = "".join(f'<nvpair id="fence-{node}-{name}" name="{name}" value="{value}"/>' for name, value in settings.items())
             self.it.on("n1", "cibadmin", "--replace", "--scope", "resources", "--xml-text", DEVICE.format(node=node, pairs=pairs))
-        self.it.run("wait", "idle", "--timeout", "120")
+        self.it.run("wait", "idle")
 
 
 def send(pids: set[int], number: int) -> None:

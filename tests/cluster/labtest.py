@@ -25,6 +25,7 @@ from vouchlab.system import CLEAN_ENV, LabError, pause  # noqa: E402
 # The programs of the PostgreSQL that a lab runs unless it is told otherwise.
 PG_BIN = "%s/%s/bin/" % (vouchlab.database.PROGRAMS, (vouchlab.database.installed() or ["none"])[-1])
 
+# The timeout of every wait. A test that needs another one names it, and passes it as wait_s.
 # A machine may stand still for a while. Nobody waits that long for what comes, and only a failure takes it all.
 PATIENCE_S = 300
 
@@ -58,13 +59,12 @@ class Lab:
     def __init__(self, name):
         self.name = "t%d%s" % (os.getpid(), name)
 
-    def run(self, *arguments, check=True, timeout=180):
+    def run(self, *arguments, check=True, timeout=180, wait_s=PATIENCE_S):
         if arguments[:2] == ("workload", "start") and "--rate" not in arguments:
             arguments = (*arguments, "--rate", str(RATE))
-        if check and arguments[0] == "wait" and "--timeout" in arguments:
-            at = arguments.index("--timeout") + 1
-            arguments = (*arguments[:at], str(max(int(arguments[at]), PATIENCE_S)), *arguments[at + 1:])
-            timeout = max(timeout, PATIENCE_S + 30)
+        if arguments[0] == "wait" and (check or "--timeout" not in arguments):
+            # The last --timeout wins. The scripts in tests/unit/lint-older still pass a shorter one.
+            arguments, timeout = (*arguments, "--timeout", str(wait_s)), wait_s + 30
         done = subprocess.run([LAB, "--name", self.name, *arguments], capture_output=True, text=True,
                               timeout=timeout, check=False, stdin=subprocess.DEVNULL)
         if check and done.returncode != 0:
@@ -124,11 +124,11 @@ class Lab:
         done = self.on(node, "vouch", "--output-as=json", "--quiet", "check", check=False)
         return done.returncode, json.loads(done.stdout)
 
-    def wait_for(self, what, test, seconds=60):
-        """Polls until test() is true; how long it took is nobody's verdict."""
-        seconds = max(seconds, PATIENCE_S)
+    def wait_for(self, what, test, _ignored=None, *, wait_s=PATIENCE_S):
+        """Polls until test() is true; how long it took is nobody's verdict. Only the scripts in tests/unit/lint-older pass
+        a third argument."""
         began = asked = time.monotonic()
-        while asked < began + seconds:
+        while asked < began + wait_s:
             try:
                 if test():
                     return
@@ -136,7 +136,7 @@ class Lab:
                 pass
             pause(began, asked, 0.3)
             asked = time.monotonic()
-        raise Failed("still not so after %d s: %s" % (seconds, what))
+        raise Failed("still not so after %d s: %s" % (wait_s, what))
 
     def becomes(self, test):
         """Whether it is so in the end: a standby that was just led anew connects once more."""

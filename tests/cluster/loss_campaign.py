@@ -56,7 +56,7 @@ def primary_lose(it: Any, dice: random.Random, primary: str, standbys: list[str]
         time.sleep(dice.uniform(0, 3))
     it.run(*(["power", "off", primary] if end == "power" else ["isolate", primary, "--only", "corosync"]))
     if end != "power":
-        it.run("wait", "off", "--node", primary, "--timeout", "300")
+        it.run("wait", "off", "--node", primary)
     it.run("workload", "stop")
     it.run("heal")
     if kind == "delayed":
@@ -66,7 +66,7 @@ def primary_lose(it: Any, dice: random.Random, primary: str, standbys: list[str]
 
 def one_run(it: Any, seed: int, number: int, signs: bool) -> dict[str, Any]:
     it.wait_for("two standbys stream", lambda: it.promoted() and it.streaming(it.promoted()) == 2)
-    it.run("wait", "idle", "--timeout", "300")
+    it.run("wait", "idle")
     primary = it.promoted()
     standbys = [node for node in NODES if node != primary]
     await_clocks(it, standbys, primary)
@@ -74,7 +74,7 @@ def one_run(it: Any, seed: int, number: int, signs: bool) -> dict[str, Any]:
     stated = [offer_of(it, node) for node in standbys]
     best = stated[-1]["node"]
     if signs:
-        it.run("wait", "idle", "--timeout", "300")
+        it.run("wait", "idle")
         done = sign(it, best, "vouch accept-loss", primary, "run %d" % number)
         if done.returncode != 0:
             raise labtest.Failed(done.stdout)

@@ -118,7 +118,7 @@ def add(it: Lab, count: int, system: str = "vouch") -> list[Database]:
     for database in databases:
         it.wait_for("%s has its standbys" % database.name, lambda one=database: is_whole(it, one, system))
         ask(it, "n1", database, FILL)
-    it.run("wait", "idle", "--timeout", "300")
+    it.run("wait", "idle")
     return databases
 
 

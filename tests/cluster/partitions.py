@@ -111,7 +111,7 @@ class Vouch(Cluster):
 
     def configure(self) -> None:
         self.it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "rejoin", "--parameter-value", "automatic")
-        self.it.run("wait", "idle", "--timeout", "300")
+        self.it.run("wait", "idle")
 
     def can_fail_over(self, primary: str) -> bool:
         members = json.loads(self.it.on(primary, "vouch", "--output-as=json", "contract", "show").stdout)["members"]

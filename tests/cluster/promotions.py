@@ -14,6 +14,7 @@ cd /var/lib/postgresql/vouch && rm -f standby.signal
 %spg_ctl -D . -l /var/log/postgresql/by-hand.log -w start
 """ % PG_BIN
 AS_POSTGRES = ("runuser", "-u", "postgres", "--")
+REQUEST_S = 15  # how long one request may take before it is repeated
 
 
 def show(it: Lab, node: str) -> Any:
@@ -29,7 +30,7 @@ def primary(it: Lab) -> str:
         seen = show(it, node)
         return it.all_stream() and seen["holder"] == node and sum(m["counts"] for m in seen["members"]) == 2
 
-    it.wait_for("a primary with two standbys that count", ready, 120)
+    it.wait_for("a primary with two standbys that count", ready)
     return it.promoted()
 
 
@@ -42,10 +43,10 @@ def ask_again(it: Lab) -> None:
             for n in refused:
                 print("# asked again: %s: %s" % (n, it.verdict(n)["why"]), flush=True)
                 it.on(n, "crm_resource", "--cleanup", "--resource", "pgsql", "--node", n, check=False)
-            it.run("wait", "promoted", "--timeout", "15", check=False)
+            it.run("wait", "promoted", check=False, wait_s=REQUEST_S)
         return it.promoted() is not None
 
-    it.wait_for("somebody is promoted after a new request", asked, 180)
+    it.wait_for("somebody is promoted after a new request", asked)
 
 
 def ended(it: Lab, node: str, epoch: int) -> Any:

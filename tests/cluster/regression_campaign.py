@@ -133,7 +133,7 @@ def campaign(report: Report, suite: str) -> None:
     tree = source()
     with lab("rg") as it:
         settle(it, tree)
-        it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2, 120)
+        it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2)
         compare(report, it, suite)
         report.check("%s: the managed primary is the same, with both standbys (P6-A1)" % suite,
                      it.promoted() == "n1" and it.becomes(lambda: it.streaming("n1") == 2))

@@ -38,7 +38,7 @@ def power_cut(report: Report, it: Lab, when: str) -> str:
     """The primary is lost; another one takes over, by proof, and clients go on."""
     old = it.promoted()
     it.run("power", "off", old)
-    it.run("wait", "promoted", "--not", old, "--timeout", "60")
+    it.run("wait", "promoted", "--not", old)
     new = it.promoted()
     report.check("upgrade: %s, another node is promoted after the loss of the primary" % when,
                  new not in (None, old), new)

@@ -38,7 +38,7 @@ def members(it: Lab, node: str) -> dict[str, bool]:
 
 
 def everybody_counts(it: Lab) -> None:
-    it.wait_for("both standbys count", lambda: sum(members(it, it.promoted() or "n1").values()) == 2, 120)
+    it.wait_for("both standbys count", lambda: sum(members(it, it.promoted() or "n1").values()) == 2)
 
 
 def incarnation(it: Lab, node: str, asked_on: str) -> str:
@@ -60,7 +60,7 @@ def diverge(it: Lab, meanwhile: Callable[[Lab], Any] = lambda it: None) -> tuple
     it.sql("n1", "set synchronous_commit = local; insert into acked select 92, g from generate_series(1, 20000) g")
     result = meanwhile(it)
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "120", timeout=150)
+    it.run("wait", "promoted", "--not", "n1")
     it.run("heal")
     return it.promoted(), result
 
@@ -97,4 +97,4 @@ def pacemaker_start(it: Lab, node: str) -> None:
 
 def both_count_on_n1(it: Lab) -> None:
     it.wait_for("both standbys count", lambda: sum(m["counts"] for m in json.loads(it.on(
-        "n1", "vouch", "--output-as=json", "contract", "show").stdout)["members"]) == 2, 60)
+        "n1", "vouch", "--output-as=json", "contract", "show").stdout)["members"]) == 2)

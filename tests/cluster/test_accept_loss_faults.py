@@ -94,7 +94,7 @@ def outlived(report):
         it.on("n2", "crm_resource", "--wait", timeout=300)
         done = sign(it, "n2", COMMAND, "n1")
         report.check("outlived: the confirmation is void", done.returncode == 3 and "n1 has come online" in done.stdout, done.stdout)
-        it.run("wait", "promoted", "--timeout", "90")
+        it.run("wait", "promoted")
         total = it.sql(it.promoted(), "select sum(it) from dear")
         report.check("outlived: the primary has every commit", total == "3", total)
 

@@ -29,7 +29,7 @@ def divergence(c):
     c.it.sql("n1", "SET synchronous_commit = local; CREATE TABLE unreplicated ()")
     c.it.run("power", "off", "n1")
     c.it.run("heal")
-    c.it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+    c.it.run("wait", "promoted", "--not", "n1")
     c.it.run("power", "on", "n1")
     c.until("n1 has not diverged", lambda: c.findings("n1", "vouch status", "n1 has diverged"))
     c.shows("", "vouch rejoin --dry-run", "unreplicated|discard", "vouch explain reads", "n1")

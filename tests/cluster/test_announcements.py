@@ -22,7 +22,7 @@ def unwritten(report):
         for node in others:
             standby(it, primary, node, True)
         it.wait_for("the standbys are stopped", lambda: all(is_stopped(it, node) for node in others))
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         cib_writes_fail(it, *others)
         it.on(primary, "vouch", "--yes", "contract", "set", "--k=0", "--reason=alone", timeout=200)
         it.wait_for("the primary is back", lambda: it.promoted() == primary)
@@ -32,7 +32,7 @@ def unwritten(report):
         power(it, "on", *others)
         it.wait_for("the standby mode has ended", lambda: [standby(it, others[0], node, False) for node in others])
         it.wait_for("a standby is asked", lambda: it.attempts(others) > before)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         rules = [it.verdict(node).get("rule") for node in others if it.decisions(node)]
         if report.check("unwritten: the standbys are vetoed", it.promoted() is None and rules and all(rules), (it.promoted(), rules)):
             returns(report, it, "unwritten", primary, "alone", 20)

@@ -51,7 +51,7 @@ def failover(it: Lab, report: Report, archive: pathlib.Path) -> None:
     report.check("control: no standby had the oldest segment", not has(archive, names[:1]))
     report.check("every node reports the gap", it.becomes(lambda: all(reports_gap(it, node) for node in NODES[1:])))
     it.run("power", "on", "n1")
-    it.wait_for("the gap is closed", lambda: has(archive, names), 240)
+    it.wait_for("the gap is closed", lambda: has(archive, names))
     report.check("the policy has rejoined n1, and kept its WAL", "rejoined" in it.on("n1", "vouch", "history").stdout)
     report.check("the report ends", it.becomes(lambda: not any(reports_gap(it, node) for node in NODES)))
     report.check("no node keeps archived WAL", it.becomes(

@@ -16,8 +16,8 @@ PREFERS_N2 = """<rsc_location id="prefers-n2" rsc="pgsql-clone" role="Promoted" 
 
 
 def whole(it, primary):
-    it.wait_for("two standbys follow " + primary, lambda: it.promoted() == primary and it.streaming(primary) == 2, 240)
-    it.run("wait", "idle", "--timeout", "60")
+    it.wait_for("two standbys follow " + primary, lambda: it.promoted() == primary and it.streaming(primary) == 2)
+    it.run("wait", "idle")
 
 
 def instead(report):
@@ -25,7 +25,7 @@ def instead(report):
         whole(it, "n1")
         # An old fencing of the later primary, which all have on record.
         it.on("n2", "stonith_admin", "--fence", "n1")
-        it.wait_for("another node is the primary", lambda: it.promoted() in ("n2", "n3"), 120)
+        it.wait_for("another node is the primary", lambda: it.promoted() in ("n2", "n3"))
         it.run("power", "on", "n1")
         it.wait_for("n1 follows", it.all_stream)
         whole(it, it.promoted())
@@ -39,7 +39,7 @@ def instead(report):
         for node in ("n1", "n2", "n3"):
             it.on("n3", "stonith_admin", "--cleanup", "--history=" + node)
         it.run("power", "off", "n1")
-        it.wait_for("there is a primary while n1 is away", lambda: it.promoted() in ("n2", "n3"), 120)
+        it.wait_for("there is a primary while n1 is away", lambda: it.promoted() in ("n2", "n3"))
         new, refused = it.promoted(), [done["why"] for done in it.decisions("n2") if done["outcome"] == "denied"]
         print("# n2 was refused: %s" % (refused or "never, so that this run does not show who is asked instead"))
         report.check("asked instead: %s is the primary while n1 is away" % new, not refused or new == "n3", refused)

@@ -107,9 +107,9 @@ def failover(it, first):
         time.sleep(0.3)
     it.run("power", "off", old)
     it.run("heal")
-    it.run("wait", "promoted", "--not", old, "--timeout", "120")
+    it.run("wait", "promoted", "--not", old)
     publisher(it, "insert into orders values (%d)" % -first)
-    it.wait_for("the subscription goes on", lambda: it.sql(it.promoted(), "select id from orders where id = %d" % -first), 90)
+    it.wait_for("the subscription goes on", lambda: it.sql(it.promoted(), "select id from orders where id = %d" % -first))
     return int(it.sql(it.promoted(), count))
 
 
@@ -126,7 +126,7 @@ def explained(report, it, when):
 def rejoined(report, it):
     it.sql(it.promoted(), "checkpoint")
     it.run("power", "on", "n1")
-    it.wait_for("n1 refuses reads", lambda: "accepts no connections" in vouch(it, "n1", "health"), 120)
+    it.wait_for("n1 refuses reads", lambda: "accepts no connections" in vouch(it, "n1", "health"))
     status = vouch(it, "n1", "status")
     report.check("writers: a node whose server does not answer says that it could not check", "Could not check" in status, status)
     done = rejoin(it, "--quiet", "--yes")

@@ -33,7 +33,7 @@ def is_reported(report: Report, it: Lab, primary: str, words: str) -> None:
 
 
 def is_replaced(report: Report, it: Lab, old: str, why: str) -> None:
-    it.wait_for("another node is promoted", lambda: it.promoted() not in (None, old), 120)
+    it.wait_for("another node is promoted", lambda: it.promoted() not in (None, old))
     report.check("blocked: another node commits " + why,
                  it.sql(str(it.promoted()), "create table if not exists probe (i int); insert into probe values (1) returning i") == "1")
     report.check("blocked: no constraint stays", it.becomes(
@@ -64,9 +64,9 @@ def wal(report: Report) -> None:
         away = next(node for node in NODES if node != old)
         hangs.firewall_set(it, away, True)
         parameter_set(it, "commit_timeout", "10")
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         until = blocked_s(it, old) + 25
-        it.wait_for("the timeout has long passed", lambda: blocked_s(it, old) > until, 120)
+        it.wait_for("the timeout has long passed", lambda: blocked_s(it, old) > until)
         report.check("blocked: the primary stays while status names no successor",
                      "No standby takes over" in status(it, old) and it.promoted() == old, status(it, old))
         hangs.firewall_set(it, away, False)
@@ -83,7 +83,7 @@ def firewall(report: Report) -> None:
         it.sql(old, "create unlogged table scratch as select 1")
         hangs.firewall_set(it, old, True)
         is_reported(report, it, old, "vouch switchover")
-        it.wait_for("the timeout has long passed", lambda: blocked_s(it, old) > 40, 120)
+        it.wait_for("the timeout has long passed", lambda: blocked_s(it, old) > 40)
         report.check("blocked: nothing moves without the policy", it.promoted() == old)
         done = it.on(target, "vouch", "switchover", target, "--yes", check=False, timeout=180)
         report.check("blocked: --yes alone empties no unlogged table",
@@ -101,7 +101,7 @@ def policy(report: Report) -> None:
         old, promotions = begin(it)
         hangs.firewall_set(it, old, True)
         is_replaced(report, it, old, "by the policy")
-        it.wait_for("the former primary streams from behind its firewall", it.all_stream, 180)
+        it.wait_for("the former primary streams from behind its firewall", it.all_stream)
         finish(report, it, promotions)
 
 

@@ -23,7 +23,7 @@ def whole(it: Lab, primary: str) -> None:
         it.run("power", "on", node, check=False)
     it.wait_for("two standbys follow " + primary, lambda: it.promoted() == primary and it.all_stream())
     it.wait_for("a failover is possible", lambda: "can take over" in first_line(it, primary))
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
 
 
 def fall_behind(it: Lab, node: str, primary: str, table: str) -> None:
@@ -113,7 +113,7 @@ def missed(report: Report) -> None:
         it.on("n1", "pkill", "-KILL", "-o", "-x", "postgres")
         it.wait_for("n1 is promoted again", lambda: len(it.decisions("n1")) > before and it.promoted() and it.streaming("n1") == 1)
         it.sql("n1", "create table first as select generate_series(1, %s)" % ROWS)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.run("power", "off", "n1")
         it.run("power", "on", "n2")
         takes_over(it, report, "missed", "n2", "first")

@@ -51,7 +51,7 @@ def mistyped(it: Lab, report: Report, name: str, value: str, words: str, goes_on
     fenced, server = fencings(it), began(it)
     it.on("n1", *RESOURCE, "--set-parameter", name, "--parameter-value", value)
     report.check(what + ": crm_mon says what is wrong", it.becomes(lambda: words in shown(it)), shown(it))
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     report.check(what + ": the same primary takes writes, acknowledged by a standby", writes(it) and it.becomes(it.all_stream),
                  shown(it))
     report.check(what + ": no node is fenced for it", fenced == fencings(it), shown(it))
@@ -59,7 +59,7 @@ def mistyped(it: Lab, report: Report, name: str, value: str, words: str, goes_on
         report.check(what + ": no server is started again for it", server == began(it), (server, began(it)))
     it.on("n1", *RESOURCE, *(("--set-parameter", name, "--parameter-value", BEFORE[name]) if name in BEFORE else
                              ("--delete-parameter", name)))
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     report.check(what + ": corrected, nothing is shown any more", it.becomes(lambda: words not in shown(it)) and
                  writes(it) and it.becomes(it.all_stream), shown(it))
 
@@ -85,7 +85,7 @@ def parameters(report: Report) -> None:
         for number, (name, value, words, goes_on) in enumerate(WRONG):
             if number % 2:
                 it.on("n1", *RESOURCE, "--refresh")
-                it.run("wait", "idle", "--timeout", "60")
+                it.run("wait", "idle")
             mistyped(it, report, name, value, words, goes_on)
         another_role(it, report)
         it.on("n1", *RESOURCE, "--set-parameter", "slot_keep", "--parameter-value", "2GB")

@@ -24,7 +24,7 @@ def fails(report: Report, it: Lab, node: str, words: str, text: str) -> None:
 
 def healthy(it: Lab, primary: str = "n1") -> None:
     it.wait_for("both standbys can take over", lambda: it.promoted() == primary and says(it, primary, "either can take over"))
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
 
 
 def stopped_pacemaker(report: Report, it: Lab) -> None:

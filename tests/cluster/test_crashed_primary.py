@@ -47,7 +47,7 @@ def long_replay(report: Report, it: Lab) -> None:
                  "also causes a failover to %s or %s" % tuple(others) in told and "A crash" not in short, short + told)
     for one in others:
         it.on(node, "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", one)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     before = reports(it)
     signal_server(it, node, "KILL")
     it.wait_for("the crash is reported", lambda: reports(it) > before)
@@ -96,7 +96,7 @@ def in_maintenance(report: Report, it: Lab) -> None:
     node = watched(it)
     old, before = watchers(it, node), reports(it)
     it.on(node, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     signal_server(it, node, "KILL")
     silent(report, it, "a crash in maintenance mode", node, old, before)
     it.on(node, "crm_attribute", "--name", "maintenance-mode", "--delete")

@@ -82,7 +82,7 @@ def interrupted(report, release=releases.WITHOUT_MAJORITY):
         it.run("workload", "start", "--rate", "10")
         standby(it, stopped, True)
         it.wait_for("the standby is stopped", lambda: is_stopped(it, stopped))
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.run("stage", stopped, former)
         report.check("interrupted: the job grants ends in standby mode", it.becomes(lambda: not stores_grants(it, stopped)))
         it.run("power", "off", primary)

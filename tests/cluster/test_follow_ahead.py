@@ -34,7 +34,7 @@ def ahead(report: Report) -> None:
                        % addresses["n1"]) for node in LEFT]
         report.check("ahead: nothing is promoted by that (P6-A1), and it receives from no standby (P6-S1)", seen == ["t|0", "t|0"], seen)
         it.run("fencing", "works", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "180")
+        it.run("wait", "promoted", "--not", "n1")
         new = it.promoted()
         report.check("ahead: once it is fenced, the other one follows the new primary",
                      it.becomes(lambda: it.streaming(new) == 1))

@@ -44,7 +44,7 @@ def survives(it: Lab, report: Report) -> str:
     it.wait_for("both standbys are admitted", lambda: it.sql(
         "n1", "select count(distinct node) from vouch.admission where node <> 'n1'") == "2")
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+    it.run("wait", "promoted", "--not", "n1")
     new = str(it.promoted())
     report.check("heartbeat: the loss of the primary is survived, by proof", it.verdict(new)["decision"] == "permit")
     it.run("power", "on", "n1")
@@ -61,7 +61,7 @@ def and_back(it: Lab, report: Report, primary: str) -> None:
     said = typed_here(it, primary, replace)
     report.check("heartbeat: back under the former agent, the same primary goes on", it.becomes(
         lambda: it.promoted() == primary and it.sql(primary, "show cluster_name") == ""), said + it.run("crm_mon").stdout)
-    it.run("wait", "idle", "--timeout", "120")
+    it.run("wait", "idle")
     said = typed_here(it, primary, tidy)
     # That agent may not start the former primary, which then has to be re-cloned.
     report.check("heartbeat: ... and the standby that never was one follows", it.becomes(lambda: it.streaming(primary) >= 1),

@@ -38,7 +38,7 @@ def all_tell(report, it, what, nodes, last):
 def back(it, node, primary):
     it.run("power", "on", node)
     it.wait_for("%s follows %s" % (node, primary), it.all_stream)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
 
 
 def planned(report, it):
@@ -63,7 +63,7 @@ def lost(report, it):
 
 def refused(report, it, primary):
     it.contract_set(primary, "--k=0")
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     it.run("power", "off", primary)
     others = [node for node in NODES if node != primary]
     it.wait_for("somebody was refused", lambda: any(

@@ -30,7 +30,7 @@ wait"""
 
 def settle(it: Lab) -> None:
     it.wait_for("both standbys follow", it.all_stream)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
 
 
 def serves(it: Lab, primary: str, hosts: typing.Sequence[str] = HOSTS) -> bool:

@@ -24,7 +24,7 @@ done""" % hangs.DATA
 def whole(it: Lab) -> tuple[str, str]:
     """The primary, and since when its server runs."""
     it.wait_for("both standbys follow", it.all_stream)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     node = str(it.promoted())
     return node, it.sql(node, "select pg_postmaster_start_time()")
 

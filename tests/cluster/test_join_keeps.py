@@ -231,7 +231,7 @@ def rewound(it, report):
     it.run("heal")
     it.sql(it.promoted(), "checkpoint")
     it.run("power", "on", "n1")
-    it.wait_for("n1 has diverged", lambda: "accepts no connections" in it.on("n1", "vouch", "health", check=False).stdout, 120)
+    it.wait_for("n1 has diverged", lambda: "accepts no connections" in it.on("n1", "vouch", "health", check=False).stdout)
     shell(it, "n1", "cd %s; install -d -o postgres spool; mount -t tmpfs -o uid=$(id -u postgres) none spool; "
           "runuser -u postgres -- sh -c 'echo job >spool/job'" % PGDATA)
     done = fed(it, "n1", "rejoin", "--method=rewind", "--yes")

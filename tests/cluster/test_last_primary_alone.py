@@ -51,7 +51,7 @@ def two(report: Report) -> None:
         pair = Pair(it)
         pair.choose("without_standby", "continue")
         it.run("power", "off", other)
-        it.run("wait", "offline", "--node", other, "--timeout", "60")
+        it.run("wait", "offline", "--node", other)
         pair.lowered(primary)
         report.check("the policy lowers the contract", it.becomes(lambda: pair.metric(primary, "contract_lowered") == 1))
         it.wait_for("the policy has ended", lambda: it.on(primary, "pgrep", "-x", "vouch:policy", check=False).returncode)

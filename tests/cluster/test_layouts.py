@@ -123,7 +123,7 @@ def life(name, report):
         it.wait_for("there is a primary", primaries)
         primary, = primaries()
         report.check(name + ": the failover keeps every row", sql(it, primary, "select sum(id) from orders") == "3")
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         scripted(it, primary, "leave")
         service = "postgresql.service" if name == "suse" else f"postgresql-{NEW}.service"
         report.check(name + ": leave enables only the new version's service", enabled(it, primary) == service, enabled(it, primary))

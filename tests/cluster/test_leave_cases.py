@@ -44,7 +44,7 @@ def former_primary(report):
         everybody_counts(it)
         old = it.promoted()
         it.run("power", "off", old)
-        it.run("wait", "promoted", "--not", old, "--timeout", "120")
+        it.run("wait", "promoted", "--not", old)
         new = it.promoted()
         it.on(new, "crm_resource", "--wait", timeout=300)
         for node in (new, *({"n1", "n2", "n3"} - {old, new})):

@@ -175,7 +175,7 @@ def crash_loop(it, nodes, count, signal, meanwhile):
 
 def ends_with_primary(report, it, name, done, count):
     report.check("%s: %d crashes in a row" % (name, count), done >= count, done)
-    it.run("wait", "idle", "--timeout", "120")
+    it.run("wait", "idle")
     if not report.check("%s: they end with a primary" % name, it.becomes(lambda: primary(it))):
         raise Failed("no primary after %d crashes" % done)
     it.on(primary(it), "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xc", "insert into kept values (101)", timeout=300)
@@ -249,7 +249,7 @@ def at_once(report):
         it.sql("n1", "create table kept as select generate_series(1, 100) n")
         it.on("n1", "crm_standby", "--node", "n3", "--update", "on")
         it.on("n2", "chown", "postgres", HOME)
-        it.run("wait", "idle", "--timeout", "120")
+        it.run("wait", "idle")
         switchover = threading.Timer(3, it.on, ("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n1"))
         switchover.start()
         ends_with_primary(report, it, "at once", crash_loop(it, ["n2"], 4, "KILL", lambda before, now: None), 4)
@@ -263,7 +263,7 @@ def starved(report):
         it.sql("n1", "create table kept as select generate_series(1, 100) n")
         it.wait_for("both standbys have the table", lambda: all(it.sql(one, "select count(*) from kept") for one in NODES))
         it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n3")
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.on("n2", "nft", "add table inet test; add chain inet test in { type filter hook input priority 0; }; "
                            "add rule inet test in ip saddr 10.86.0.11 tcp sport 5432 drop")
         it.on("n3", "pkill", "-STOP", "-f", "^postgres: .*walreceiver")
@@ -271,7 +271,7 @@ def starved(report):
         it.wait_for("the WAL is in n3's socket", lambda: it.sql(
             "n1", "select count(*) from pg_stat_replication where sent_lsn >= pg_current_wal_flush_lsn()") == "2")
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "120")
+        it.run("wait", "promoted", "--not", "n1")
         it.on("n3", "pkill", "-CONT", "-f", "^postgres: .*walreceiver", check=False)  # The agent may have terminated it.
         report.check("starved: n3 streams from the new primary", it.becomes(lambda: it.streaming("n2") == 1), it.connections("n2"))
         report.check("starved: n3 has not replayed the unread WAL", it.sql("n3", "select count(*) from kept") == "100")
@@ -281,7 +281,7 @@ def six_hundred(report):
     with fresh_lab("ls", "--frugal", servers=False) as it:
         cluster_make(it, 1, "max_wal_size = 32MB\nmin_wal_size = 8MB\nwal_keep_size = 8MB\n")
         it.on("n1", "crm_standby", "--node", "n3", "--update", "on")
-        it.run("wait", "idle", "--timeout", "120")
+        it.run("wait", "idle")
         began, seen = time.monotonic(), {}
 
         def measure(before, now):

@@ -144,7 +144,7 @@ def failover(report: Report, it: Lab) -> None:
     it.run("workload", "start", "--rate", "5")
     vouch(it, "n1", "contract set --k=1")
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "120")
+    it.run("wait", "promoted", "--not", "n1")
     new = it.promoted()
     report.check("failover: the new primary commits with k=1", it.becomes(lambda: Pair(it).commits(new)) and enforced(it, new) == (1, 2))
     Pair(it).idle(new)
@@ -293,7 +293,7 @@ def downgrade(report: Report, it: Lab) -> None:
     Pair(it).idle(primary)
     it.sql(primary, "create table last ()")
     it.run("power", "off", primary)
-    it.run("wait", "promoted", "--not", primary, "--timeout", "120")
+    it.run("wait", "promoted", "--not", primary)
     report.check("downgrade: it proves a failover after a raise", it.sql(it.promoted(), "select to_regclass('last')") == "last")
 
 

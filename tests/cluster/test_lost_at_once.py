@@ -20,21 +20,20 @@ DONE = '"to":"PromotionSucceeded"'
 def at_once(report):
     labtest.STAGE = stage_with_stops("at-once")
     with lab("ao") as it:
-        it.wait_for("two standbys follow", lambda: it.promoted() == "n1" and it.streaming("n1") == 2, 120)
-        it.run("wait", "idle", "--timeout", "60")
+        it.wait_for("two standbys follow", lambda: it.promoted() == "n1" and it.streaming("n1") == 2)
+        it.run("wait", "idle")
         # Until then a fencer that was just started may have yet to hear of old fencings.
-        it.wait_for("the fencers are settled", lambda: all(float(it.on(n, "sh", "-c", FENCER_AGE).stdout) > 45 for n in NODES),
-                    90)
+        it.wait_for("the fencers are settled", lambda: all(float(it.on(n, "sh", "-c", FENCER_AGE).stdout) > 45 for n in NODES))
         it.run("workload", "start", "--clients", "2", "--rate", "20")
         for node in ("n2", "n3"):
             arm(it, node, DONE)
         it.on("n1", "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", "n1", "--promoted")
-        it.wait_for("a promotion is done", lambda: stopped(it, ("n2", "n3")) is not None, 60)
+        it.wait_for("a promotion is done", lambda: stopped(it, ("n2", "n3")) is not None)
         lost, _ = stopped(it, ("n2", "n3"))
         other = "n3" if lost == "n2" else "n2"
         it.on(other, "rm", "-rf", "/run/stop-at")
         it.run("power", "off", lost)
-        it.wait_for("%s is the primary" % other, lambda: it.promoted() == other, 90)
+        it.wait_for("%s is the primary" % other, lambda: it.promoted() == other)
         verdict = it.verdict(other)
         report.check("lost at once: another node is promoted while %s is away" % lost, verdict["decision"] == "permit" and
                      any(f["rule"] == 330 and f["outcome"] == "holds" for f in verdict["findings"]), verdict["why"])

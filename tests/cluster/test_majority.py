@@ -33,13 +33,13 @@ def unwritten(report):
         commit(it, first, "early", 20)
         it.on(first, "crm_attribute", "--node", third, "--lifetime", "reboot", "--name", "standby", "--update", "on")
         it.wait_for("the standby is stopped", lambda: is_stopped(it, third))
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.on(first, "crm_attribute", "--name", "stonith-action", "--update", "off")
         cib_writes_fail(it, third)
         power(it, "off", first)
         it.wait_for("the other standby is promoted", lambda: it.promoted() == second)
         for _ in range(2):
-            it.run("wait", "idle", "--timeout", "60")
+            it.run("wait", "idle")
             crash(it, second)
         newest = max(grants(it, second))
         report.check("unwritten: the CIB on the disk of the stopped member lacks the grant",
@@ -49,7 +49,7 @@ def unwritten(report):
         power(it, "on", first, third)
         it.wait_for("a node is asked", lambda: it.promoted() or it.decisions(third) or len(it.decisions(first)) > 1)
         cib_writes_fail(it, first)
-        it.run("wait", "idle", "--timeout", "120")
+        it.run("wait", "idle")
         acknowledged = 20 if it.promoted() else 0
         if acknowledged:
             commit(it, it.promoted(), "late", acknowledged)
@@ -84,7 +84,7 @@ def silent(report):
 def cut(report, it, nodes, step, victims):
     """Cuts the power at one step of a switchover. No node writes its CIB from the claim on."""
     it.wait_for("all stream", lambda: it.all_stream(len(nodes) - 1))
-    it.run("wait", "idle", "--timeout", "120")
+    it.run("wait", "idle")
     primary, table = it.promoted(), "%s_%s" % (step, victims)
     candidate, *members = [node for node in nodes if node != primary] + [primary]
     commit(it, primary, table, 10)

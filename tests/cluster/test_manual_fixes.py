@@ -80,7 +80,7 @@ def delayed(it: Lab, report: Report) -> None:
     it.run("power", "on", "n1")
     it.wait_for("n1 is back, and counts", lambda: counting(it, "n2") == 2)
     it.on("n2", "crm_attribute", "--node", "n1", "--name", "standby", "--update", "on")
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     it.run("power", "off", "n2")
     report.check("delayed: a standby that replays an hour late is promoted when it is the only one left",
                  it.becomes(lambda: it.promoted() == "n3"), it.on("n3", "vouch", "status", check=False).stdout)

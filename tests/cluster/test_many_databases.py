@@ -55,7 +55,7 @@ def many(report: Report) -> None:
             writers = more_databases.Writers(it, databases)
             it.run("power", "off", "n1")
             writers.all_await()
-            it.run("wait", "idle", "--timeout", "300")
+            it.run("wait", "idle")
         finally:
             for log in logs:
                 os.unlink(log.path)

@@ -35,7 +35,7 @@ def remove(report, it):
         "n1", "select count(*) from pg_replication_slots where slot_name = 'vouch_n3'") == "0")
     told = it.on("n1", "vouch", "--quiet", "--output-as=json", "doctor", check=False).stdout
     report.check("members: doctor accepts the file that has the old list", '"members-file"' not in told, told)
-    it.wait_for("the other standby counts alone", lambda: counted(it) == ["n2"], 60)
+    it.wait_for("the other standby counts alone", lambda: counted(it) == ["n2"])
     done = member(it, "remove", "n3")
     report.check("members: typed again, the command has nothing to do", done.returncode == 0 and "is not a member" in done.stdout,
                  done.stdout + done.stderr)
@@ -57,7 +57,7 @@ def add(report, it):
     report.check("members: a new machine is copied by vouch rejoin", done.returncode == 0, done.stdout + done.stderr)
     done = member(it, "add", "n3=10.86.0.13")
     report.check("members: it joins", done.returncode == 0 and listed(it) == ["n1", "n2", "n3"], done.stdout + done.stderr)
-    it.wait_for("both standbys count", lambda: counted(it) == ["n2", "n3"], 60)
+    it.wait_for("both standbys count", lambda: counted(it) == ["n2", "n3"])
 
 
 def by_hand(report, it):
@@ -68,7 +68,7 @@ def by_hand(report, it):
     names = it.sql("n1", "show synchronous_standby_names")
     it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "members", "--parameter-value",
           "n1=10.86.0.11 n2=10.86.0.12")
-    it.wait_for("the server of the node that was left out is stopped", lambda: stopped(it, "n3"), 60)
+    it.wait_for("the server of the node that was left out is stopped", lambda: stopped(it, "n3"))
     report.check("members: a list that was changed by hand starts no server again",
                  [started(it, node) for node in ("n1", "n2")] == before and it.promoted() == "n1")
     seen = json.loads(it.on("n1", "vouch", "--output-as=json", "contract", "show").stdout)
@@ -79,13 +79,13 @@ def by_hand(report, it):
                  listed(it) == ["n1", "n2", "n3"] and not stopped(it, "n3"), done.stdout + done.stderr)
     it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "members", "--parameter-value",
           "n1=10.86.0.11 n2=10.86.0.12")
-    it.wait_for("it is stopped again", lambda: stopped(it, "n3"), 60)
+    it.wait_for("it is stopped again", lambda: stopped(it, "n3"))
     done = it.on("n1", "vouch", "--yes", "--k=1", "contract", "set", check=False, timeout=150)
     report.check("members: the next contract lets it go", done.returncode == 0 and "ANY 1 of n2\n" in done.stdout,
                  done.stdout + done.stderr)
     done = member(it, "add", "n3=10.86.0.13")
     report.check("members: and it joins again", done.returncode == 0, done.stdout + done.stderr)
-    it.wait_for("both standbys count again", lambda: counted(it) == ["n2", "n3"], 60)
+    it.wait_for("both standbys count again", lambda: counted(it) == ["n2", "n3"])
 
 
 def moved(report, it):
@@ -104,11 +104,11 @@ def moved(report, it):
 def dead(report, it):
     """A machine that will not come back is taken out while it is off. When it does, its server stays down."""
     it.run("power", "off", "n3")
-    it.wait_for("n3 is fenced", lambda: it.on("n1", "crm_mon", "-1", "--output-as=xml").stdout.count('online="true"') == 2, 120)
+    it.wait_for("n3 is fenced", lambda: it.on("n1", "crm_mon", "-1", "--output-as=xml").stdout.count('online="true"') == 2)
     done = member(it, "remove", "n3")
     report.check("members: a dead node is removed", done.returncode == 0 and listed(it) == ["n1", "n2"], done.stdout + done.stderr)
     it.run("power", "on", "n3")
-    it.wait_for("n3 is back", lambda: it.on("n1", "crm_mon", "-1", "--output-as=xml").stdout.count('online="true"') == 3, 120)
+    it.wait_for("n3 is back", lambda: it.on("n1", "crm_mon", "-1", "--output-as=xml").stdout.count('online="true"') == 3)
     report.check("members: back again, it runs no server", stopped(it, "n3"))
 
 
@@ -121,7 +121,7 @@ def members(report):
         moved(report, it)
         dead(report, it)
         it.run("power", "off", "n1")
-        it.wait_for("a standby is promoted", lambda: it.promoted() == "n2", 90)
+        it.wait_for("a standby is promoted", lambda: it.promoted() == "n2")
         it.run("workload", "stop")
         done = it.run("verify", check=False)
         report.check("members: nothing acknowledged is lost", done.returncode == 0, done.stdout + done.stderr)

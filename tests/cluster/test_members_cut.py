@@ -35,7 +35,7 @@ def primary(it):
 
 def all_follow(it, count):
     """A command that changes the contract wants to see the standbys that keep it."""
-    it.wait_for("%d standbys count" % count, lambda: it.streaming(primary(it)) == count and len(counted(it)) == count, 240)
+    it.wait_for("%d standbys count" % count, lambda: it.streaming(primary(it)) == count and len(counted(it)) == count)
 
 
 def do_as_told(it, refusal):
@@ -109,7 +109,7 @@ def power(report):
         done = it.on(node, "bash", "-c", CUT, "cut", "remove", leaver, step, check=False, timeout=300)
         it.run("power", "off", node)
         # The cluster switches it off once more, which must not come after this.
-        it.run("wait", "promoted", "--not", node, "--timeout", "60")
+        it.run("wait", "promoted", "--not", node)
         it.run("power", "on", node)
         done = typed_again(it, "remove", leaver)
         name = "members: the power is cut at '%s'" % step
@@ -129,7 +129,7 @@ def bound(report):
         all_follow(it, 2)
         it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "members", "--parameter-value",
               "n1=10.86.0.11 n2=10.86.0.12")
-        it.wait_for("its server is stopped", lambda: stopped(it, "n3"), 60)
+        it.wait_for("its server is stopped", lambda: stopped(it, "n3"))
         before = it.sql("n1", "show synchronous_standby_names")
         done = it.on("n1", "vouch", "--yes", "member", "remove", "n3", check=False, timeout=200)
         after = it.sql("n1", "show synchronous_standby_names")

@@ -34,7 +34,7 @@ def outage(it, fault):
 
 def compare(report, it, name, fault):
     it.wait_for("both standbys stream", it.all_stream)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     it.run("workload", "start", "--clients", "2")
     it.wait_for("clients write", lambda: clients(it)["acknowledged"] > 20)
     details = outage(it, fault)["details"]

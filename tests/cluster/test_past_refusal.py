@@ -42,7 +42,7 @@ def refused(report: Report) -> None:
         it.run("power", "off", "n1")
         it.wait_for("a standby is refused", lambda: it.attempts(["n2", "n3"]) >= 1)
         asked, other = ("n2", "n3") if it.attempts(["n2"]) else ("n3", "n2")
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.run("power", "on", "n1")
         it.wait_for("the last primary is it again", lambda: it.promoted() == "n1")
         for node in ("n2", "n3"):
@@ -50,7 +50,7 @@ def refused(report: Report) -> None:
         for to in (asked, other):
             why = switched(it, to)
             report.check("refused: %s is promoted after that" % ("it" if to == asked else "another one"), why == "", why)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         report.check("refused: after its next demotion Pacemaker goes on to manage it", left_alone(it) == [], left_alone(it))
         why = switched(it, asked)
         report.check("refused: and may promote it again", why == "", why)
@@ -77,7 +77,7 @@ def cut_off(report: Report) -> None:
         it.on("n1", "crm_resource", "--clear", "--resource", "pgsql-clone")
         report.check("cut off: Pacemaker manages that primary again, and nobody cleaned up",
                      it.becomes(lambda: left_alone(it) == [] and it.promoted() is not None), left_alone(it))
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         to = next(node for node in NODES if node != it.promoted())
         why = switched(it, to)
         report.check("cut off: and demotes it when it is asked to", why == "", why)

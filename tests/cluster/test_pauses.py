@@ -20,8 +20,8 @@ NODES = ("n1", "n2", "n3")
 
 def all_count(it, count):
     it.wait_for("%d standbys count" % count, lambda: it.promoted() is not None and it.streaming(it.promoted()) == count and
-                len(counted(it)) == count, 240)
-    it.run("wait", "idle", "--timeout", "60")
+                len(counted(it)) == count)
+    it.run("wait", "idle")
 
 
 def standby(it):

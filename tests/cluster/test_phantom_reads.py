@@ -87,7 +87,7 @@ def is_told(report, it, new):
 def is_healthy(report, it, new):
     """Pacemaker has an unpromoted instance that runs, and leaves it alone."""
     before = postmaster(it)
-    it.wait_for("Pacemaker has the reason", lambda: "accepts no connections" in "".join(resource(it, new)[1]), 60)
+    it.wait_for("Pacemaker has the reason", lambda: "accepts no connections" in "".join(resource(it, new)[1]))
     text, reasons = resource(it, new)
     reason = reasons[0].partition('exitreason="')[2].partition('"')[0]
     report.check("phantoms: crm_mon shows the reason, and none is cut off",
@@ -104,8 +104,8 @@ def speaks_again(report, it, new):
     """The next primary is lost as well. The third node needs to know what n1 has, and n1 reports it."""
     last = ({"n2", "n3"} - {new}).pop()
     it.run("power", "off", new)
-    it.wait_for("n1 serves reads", lambda: it.sql("n1", "select 1") == "1", 120)
-    it.wait_for("%s was asked" % last, lambda: it.attempts([last]) > 0, 120)
+    it.wait_for("n1 serves reads", lambda: it.sql("n1", "select 1") == "1")
+    it.wait_for("%s was asked" % last, lambda: it.attempts([last]) > 0)
     if it.promoted() is None:
         it.on(last, "crm_resource", "--cleanup", "--resource", "pgsql")
     report.check("phantoms: without a primary it says what it has, and the third node is promoted (P6-S1)",
@@ -116,11 +116,11 @@ def speaks_again(report, it, new):
 
 def serves_again(report, it, new):
     ban(it, new)
-    it.wait_for("n1 is stopped", lambda: stopped(it, "n1"), 60)
+    it.wait_for("n1 is stopped", lambda: stopped(it, "n1"))
     done = it.on("n1", "vouch", "--quiet", "--yes", "rejoin", check=False, timeout=150)
     report.check("phantoms: rejoined", done.returncode == 0, done.stderr)
     it.on(new, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n1")
-    it.wait_for("n1 streams", lambda: health(it).returncode == 0, 120)
+    it.wait_for("n1 streams", lambda: health(it).returncode == 0)
     report.check("phantoms: after the rejoin it serves reads, without the phantoms", it.sql("n1", PHANTOMS) == "0")
     report.check("phantoms: and the cluster shows no failure any more", it.becomes(lambda: not resource(it, new)[1]),
                  resource(it, new)[1])
@@ -131,18 +131,18 @@ def phantoms(report):
         new, _ = diverge(it)
         silence(it, ("n2", "n3"), True)
         it.run("power", "on", "n1")
-        it.wait_for("n1 serves reads", lambda: it.sql("n1", PHANTOMS) == "5", 120)
+        it.wait_for("n1 serves reads", lambda: it.sql("n1", PHANTOMS) == "5")
         report.check("phantoms: as long as nothing is proven, reads are served", not refuses(it))
         silence(it, ("n2", "n3"), False)
-        it.wait_for("the fork is proven", lambda: refuses(it), 60)
+        it.wait_for("the fork is proven", lambda: refuses(it))
         with Reader(it) as reader:
             is_told(report, it, new)
             is_healthy(report, it, new)
             # The next start has the proof from its first moment on.
             ban(it, new)
-            it.wait_for("n1 is stopped", lambda: stopped(it, "n1"), 60)
+            it.wait_for("n1 is stopped", lambda: stopped(it, "n1"))
             it.on(new, "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n1")
-            it.wait_for("n1 runs again", lambda: refuses(it), 60)
+            it.wait_for("n1 runs again", lambda: refuses(it))
         report.check("phantoms: no reader sees a row that was never acknowledged", not reader.seen, reader.seen[:5])
         serves_again(report, it, speaks_again(report, it, new))
 

@@ -99,7 +99,7 @@ def is_promoted_alone(two, standby):
 def bring_back(two, standby):
     for node in NODES:
         two.it.run("power", "on", node)
-    two.it.run("wait", "online", "--timeout", "120")
+    two.it.run("wait", "online")
     two.it.on(standby, "crm_standby", "--node", standby, "--update", "off")
     two.primary()
 
@@ -137,7 +137,7 @@ def missed_grant(report, how):
 def late(report):
     with lab("late", "--frugal", stage=stops.stage_with_stops("receipts-late")) as it:
         it.sql("n1", "create unlogged table cache as select generate_series(1, 3000)")
-        it.run("wait", "idle", "--timeout", "120")
+        it.run("wait", "idle")
         slow, earlier = "n2" if it.state()["coordinator"] == "n3" else "n3", len(it.decisions("n1"))
         stops.arm(it, "n1", STEPS["approved"])
         it.on("n1", "sh", "-c", "setsid -f vouch --yes contract set --k=2 --reason=test >/tmp/raise 2>&1")

@@ -30,7 +30,7 @@ def diverge(it):
                    "delete from orders where id between 3 and 5"):
         it.sql("n1", "set synchronous_commit = local; " + change)
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "120")
+    it.run("wait", "promoted", "--not", "n1")
     it.run("heal")
     it.sql(it.promoted(), "checkpoint")
     it.run("power", "on", "n1")

@@ -37,7 +37,7 @@ def type_it(it, node, check=False):
 
 
 def all_count(it):
-    it.wait_for("both standbys count", lambda: it.promoted() and len(counted(it)) == 2, 120)
+    it.wait_for("both standbys count", lambda: it.promoted() and len(counted(it)) == 2)
 
 
 def gap(it, what):

@@ -105,7 +105,7 @@ def restore(report):
         succeeded(report, "restore: a person rejoins it", it.on("n3", "vouch", "-q", "--yes", "rejoin", check=False, timeout=300))
         await_counted(it, "n1", ["n2", "n3"])
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+        it.run("wait", "promoted", "--not", "n1")
         report.check("restore: the next failover is proven", it.verdict(it.promoted())["decision"] == "permit")
 
 

@@ -110,7 +110,7 @@ def three_after(report):
     """n3 is stopped during the failover. When it starts, n1 is the only primary that it can reach."""
     with cluster(3, "after") as (it, host):
         it.on("n2", "crm_standby", "--node", "n3", "--update", "on")
-        it.run("wait", "idle", "--timeout", "120")
+        it.run("wait", "idle")
         host.suspend("n1")
         it.run("isolate", "n1", "--only", "corosync")
         successor(it, ("n2",))
@@ -225,7 +225,7 @@ def maintenance(report):
     """No agent runs on n3, so its standby would acknowledge the commits of a resumed primary."""
     with cluster(3) as (it, _):
         it.on("n2", "crm_attribute", "--node", "n3", "--name", "maintenance", "--update", "on")
-        it.run("wait", "idle", "--timeout", "120")
+        it.run("wait", "idle")
         report.check("maintenance: the status warns beforehand", it.becomes(lambda: "no failover is possible" in Pair(it).status("n2")))
         it.run("fencing", "lies", "n1")
         it.run("power", "off", "n1")

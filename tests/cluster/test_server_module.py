@@ -64,7 +64,7 @@ def two(report: Report) -> None:
         doctor = it.on(former, "vouch", "doctor", check=False).stdout
         report.check("doctor reports no change of the libraries", doctor and "shared_preload_libraries" not in doctor, doctor)
         it.run("power", "off", former)
-        it.run("wait", "promoted", "--not", former, "--timeout", "120")
+        it.run("wait", "promoted", "--not", former)
         report.check("two nodes serve reads after a failover", serves(it, new))
         report.check("the survivor knows that the lost epoch had the module",
                      it.sql(new, "select server_module from vouch.epoch order by epoch desc offset 1 limit 1") == "active")

@@ -37,7 +37,7 @@ def take_over(it, report, name, with_module=3):
     check("%d servers have the module" % with_module, said.count("the server module is active on") == with_module, said)
     check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+    it.run("wait", "promoted", "--not", "n1")
     it.run("workload", "stop")
     done = it.run("verify", check=False)
     check("after the primary's loss nothing is missing, and two never took writes", done.returncode == 0, done.stdout + done.stderr)

@@ -17,7 +17,7 @@ def stands_by(it, node, on=True, typed_on="n2"):
 
 def stopped(it, node):
     it.wait_for("%s is stopped" % node,
-                lambda: it.on(node, "pgrep", "-f", "cluster_name=.*%s" % node, check=False).returncode != 0, 60)
+                lambda: it.on(node, "pgrep", "-f", "cluster_name=.*%s" % node, check=False).returncode != 0)
 
 
 def has_left(it, node):
@@ -43,12 +43,12 @@ def maintenance(report):
         stopped(it, "n3")
         time.sleep(2)
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
+        it.run("wait", "promoted", "--not", "n1")
         time.sleep(2)
         report.check("maintenance: n2 is promoted, and n3's last position counts", it.promoted() == "n2" and counted(it, "n2"),
                      it.verdict("n2")["why"])
         stands_by(it, "n3", on=False)
-        it.wait_for("n3 follows n2", lambda: it.streaming("n2"), 60)
+        it.wait_for("n3 follows n2", lambda: it.streaming("n2"))
         verified(report, it, "maintenance")
 
 
@@ -59,12 +59,12 @@ def rebooted(report):
         stands_by(it, "n3")
         stopped(it, "n3")
         it.run("power", "off", "n3")
-        it.wait_for("n3 is fenced", lambda: has_left(it, "n3"), 60)
+        it.wait_for("n3 is fenced", lambda: has_left(it, "n3"))
         it.run("power", "on", "n3")
-        it.wait_for("n3 is back", lambda: "n3" in it.on("n1", "crm_node", "--partition").stdout.split(), 60)
+        it.wait_for("n3 is back", lambda: "n3" in it.on("n1", "crm_node", "--partition").stdout.split())
         time.sleep(8)
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
+        it.run("wait", "promoted", "--not", "n1")
         time.sleep(2)
         report.check("rebooted: n2 is promoted, and n3's last position counts", it.promoted() == "n2" and counted(it, "n2"),
                      it.verdict("n2")["why"])
@@ -80,11 +80,11 @@ def with_more(report):
         stopped(it, "n3")
         it.run("power", "off", "n1")
         it.unblock("n2")
-        it.wait_for("n2 is refused", lambda: it.decisions("n2") and it.verdict("n2")["decision"] == "veto", 90)
+        it.wait_for("n2 is refused", lambda: it.decisions("n2") and it.verdict("n2")["decision"] == "veto")
         verdict = it.verdict("n2")
         report.check("with more: n2 is refused for want of n3's word", verdict["rule"] == 540, verdict["why"])
         stands_by(it, "n3", on=False)
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
+        it.run("wait", "promoted", "--not", "n1")
         report.check("with more: n3 is started, and the new primary has n3's commit",
                      it.sql(it.promoted(), "select a from only_on_n3") == "1", it.promoted())
 
@@ -105,11 +105,11 @@ def other_wal(report):
         it.sql("n2", "set synchronous_commit = local; create table only_on_n2 as select generate_series(1, 20000)")
         it.on("n2", *maintenance_of_n2, "--delete")
         it.wait_for("n2 is a standby again", lambda: "cluster state:               in archive recovery" in
-                    it.on("n2", PG_BIN + "pg_controldata", data).stdout, 90)
+                    it.on("n2", PG_BIN + "pg_controldata", data).stdout)
         it.run("wait", "idle")
         it.run("power", "off", "n1")
         it.unblock("n2")
-        it.wait_for("n2 has decided", lambda: it.decisions("n2"), 90)
+        it.wait_for("n2 has decided", lambda: it.decisions("n2"))
         verdict = it.verdict("n2")
         report.check("other WAL: the position of n3 proves nothing for n2", verdict["decision"] == "veto" and verdict["rule"] == 540,
                      verdict["why"])
@@ -121,21 +121,21 @@ def former_primary(report):
         it.run("workload", "start")
         time.sleep(3)
         stands_by(it, "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
+        it.run("wait", "promoted", "--not", "n1")
         stopped(it, "n1")
         second = it.promoted()
         third = ({"n2", "n3"} - {second}).pop()
-        it.wait_for("%s follows %s" % (third, second), lambda: it.streaming(second), 60)
+        it.wait_for("%s follows %s" % (third, second), lambda: it.streaming(second))
         time.sleep(3)
         status = it.on(second, "vouch", "status", "--proof").stdout
         report.check("former primary: status says that the next loss is survived", "in the current state: a failure of" in status, status)
         it.run("power", "off", second)
-        it.run("wait", "promoted", "--not", second, "--timeout", "60", check=False)
+        it.run("wait", "promoted", "--not", second, check=False)
         time.sleep(2)
         report.check("former primary: %s is promoted, and n1's last position counts" % third,
                      it.promoted() == third and counted(it, third), it.verdict(third)["why"])
         stands_by(it, "n1", on=False, typed_on=third)
-        it.wait_for("n1 follows %s" % third, lambda: it.streaming(third), 90)
+        it.wait_for("n1 follows %s" % third, lambda: it.streaming(third))
         verified(report, it, "former primary")
 
 

@@ -56,7 +56,7 @@ def cut(report: Report, it: Lab, words: str, sign: str, power: bool = False) -> 
         return
     if power:
         it.run("power", "off", node)
-        it.run("wait", "promoted", "--not", node, "--timeout", "60")
+        it.run("wait", "promoted", "--not", node)
         it.run("power", "on", node)
     report.check("switchover: cut off %s: typed again, it ends well" % words, typed_again(it, target))
     left = it.on(str(it.promoted()), "sh", "-c", WISHED, check=False)

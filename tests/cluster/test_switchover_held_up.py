@@ -35,7 +35,7 @@ def address(it: Lab, report: Report) -> None:
     it.wait_for("the address failed on n2", lambda: "vip start on n2" in it.on("n1", "crm_mon", "-1").stdout)
     it.on("n1", "crm_resource", "--resource", "vip", "--clear")
     it.on("n1", "cibadmin", "--create", "--scope", "constraints", "--xml-text", BESIDE)
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     done = it.on("n1", "vouch", "--yes", "switchover", "n2", check=False, timeout=200)
     cleanup = "crm_resource --cleanup --resource vip --node n2"
     report.check("an address that failed on the target is named with what to type", done.returncode == 1 and
@@ -45,7 +45,7 @@ def address(it: Lab, report: Report) -> None:
                  not it.decisions("n2"), wishes)
     it.on("n1", "crm_resource", "--resource", "vip", "--set-parameter", "fail_start_on", "--parameter-value", "nowhere")
     it.on("n1", *cleanup.split())
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
 
 
 def switch(it: Lab, report: Report, when: str, target: str) -> None:
@@ -54,7 +54,7 @@ def switch(it: Lab, report: Report, when: str, target: str) -> None:
     verdict = it.verdict(target)
     report.check(f"{when}: by the sealed record",
                  any(f["rule"] == 510 and f["outcome"] == "holds" for f in verdict["findings"]), verdict["findings"])
-    it.wait_for("both standbys follow again", lambda: it.streaming(target) == 2, 120)
+    it.wait_for("both standbys follow again", lambda: it.streaming(target) == 2)
     configure(it, "restore_command = ''", nodes=[target])
 
 

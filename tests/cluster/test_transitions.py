@@ -49,7 +49,7 @@ def led_twice(it: Lab, node: str) -> list[str]:
 def controls(it: Lab, report: Report, standby: str) -> None:
     """Causes what the other checks must not find."""
     for name in ("master-pgsql", "vouch-noted-pgsql"):
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         before = marks(it, ["n1", "n2", "n3"])
         it.on(standby, "attrd_updater", "--name", name, "--update", "2")
         report.check("transitions: control: a change of %s is found" % name, it.becomes(lambda: name in aborted_by(it, before)))
@@ -62,22 +62,22 @@ def plans(report: Report) -> None:
     with lab("tr") as it:
         it.run("workload", "start")
         it.wait_for("both standbys count", lambda: it.streaming("n1") == 2)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         # Cut off in the midst of a commit, one standby may have more WAL, and is rightly asked instead.
         it.run("workload", "stop")
         before = marks(it, ["n2", "n3"])
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "60")
+        it.run("wait", "promoted", "--not", "n1")
         new = it.promoted()
         found = replanned(it, before, new)
         report.check("transitions: a failover is planned once", not found, found)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         found = led_twice(it, "n3" if new == "n2" else "n2")
         report.check("transitions: a standby that follows the new primary is left alone (P6-F3)", not found, found)
         it.run("workload", "start")
         it.run("power", "on", "n1")
         it.wait_for("n1 follows", it.all_stream)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         to = "n3" if new == "n2" else "n2"
         before = marks(it, ["n1", "n2", "n3"])
         it.on(new, "vouch", "--yes", "switchover", to, timeout=150)

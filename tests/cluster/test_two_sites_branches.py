@@ -216,7 +216,7 @@ def pushed_after_a_loss(report: Report) -> None:
         report.check("pushed: the status warns of the unfinished confirmation", it.becomes(lambda: sites.says(it, "n4", "is unfinished")))
         it.on("n4", "crm_standby", "--node", "n3", "--delete")
         it.wait_for("n3 is a standby", lambda: it.sql("n3", "select pg_is_in_recovery()") == "t")
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.on("n3", "cp", "-p", sites.STATE + "journal", "/tmp/journal")
 
     with small_sites("pushed") as it:
@@ -242,7 +242,7 @@ def pushed_after_a_loss(report: Report) -> None:
         it.wait_for("the server on n4 is stopped", lambda: not it.runs("n4"))
         it.on("n3", "crm_standby", "--node", "n4", "--delete")
         it.wait_for("n4 is a standby", lambda: it.sql("n4", "select pg_is_in_recovery()") == "t")
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.wait_for("n4 has journalled the take-over", lambda: it.on("n4", "grep", "-q", "taken-loss", sites.STATE + "journal"))
         it.on("n3", "sh", "-c", "cibadmin --force --replace --scope configuration --xml-file /tmp/before.xml && "
               "cp -p /tmp/journal %sjournal" % sites.STATE)
@@ -519,13 +519,13 @@ def beside_voters(report: Report) -> None:
         sites.has_reached(it, ("n1", "n2", "n3", "n4", "n5"))
         for node in ("n2", "n3"):
             pacemaker_stop(it, node)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         code, text = said(it, "n1", "site", "move", "b", "--yes")
         report.check("voters: rule 710 vetoes the move (P6-A1)", code != 0 and "rule 710" in text, text)
         report.check("voters: n1 stays the primary", it.sql("n1", "select pg_is_in_recovery()") == "f")
         pacemaker_start(it, "n2")
         it.wait_for("n2 streams", lambda: it.streaming("n1") >= 1 and it.on("n2", "pidof", "postgres"))
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         code, text = said(it, "n1", "site", "move", "b", "--yes")
         report.check("voters: with Pacemaker on two of three nodes the move is permitted", code == 0, text)
 

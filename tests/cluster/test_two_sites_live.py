@@ -51,7 +51,7 @@ def there_and_back(report: Report) -> None:
             k_set(report, it, primary, 0)
             k_set(report, it, primary, 1)
         it.run("power", "off", primary)
-        it.run("wait", "promoted", "--not", primary, "--timeout", "180")
+        it.run("wait", "promoted", "--not", primary)
         report.check("a standby of site b takes over", it.promoted() in SITES["b"] and enforced(it, it.promoted()) == (1, 2))
         it.run("power", "on", primary)
         sites.whole(it)

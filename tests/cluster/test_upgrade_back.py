@@ -52,7 +52,7 @@ def upgrade(report, it):
 def fail_over(it):
     await_counted(it, "n1", ["n2", "n3"])
     it.run("power", "off", "n1")
-    it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+    it.run("wait", "promoted", "--not", "n1")
     return it.promoted()
 
 

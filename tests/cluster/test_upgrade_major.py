@@ -35,7 +35,7 @@ def as_on_debian(it):
     for name, value in (("pgdata", MAIN % OLD), ("config_file", file)):
         it.on("n1", "crm_resource", "-r", "pgsql", "-p", name, "-v", value)
     it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
-    it.run("wait", "promoted", "--timeout", "90")
+    it.run("wait", "promoted")
     it.wait_for("n1 is the primary", lambda: it.on("n1", "vouch", "--yes", "switchover", "n1", timeout=300))
     await_counted(it, "n1", ["n2", "n3"])
 
@@ -69,7 +69,7 @@ def older_parameter(report, it):
     seen = it.on("n1", "crm_resource", "-r", "pgsql", "-g", "pgdata").stdout.strip()
     report.check("back: that restores the parameter", seen == PGDATA + "-" + NEW, seen)
     it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
-    it.run("wait", "promoted", "--timeout", "90")
+    it.run("wait", "promoted")
     it.wait_for("n1 is the primary", lambda: it.on("n1", "vouch", "--yes", "switchover", "n1", timeout=300))
     await_counted(it, "n1", ["n2", "n3"])
 
@@ -94,7 +94,7 @@ def major(report):
         report.check("major: no node keeps the old directory", not having(it, MAIN % OLD) and not it.on("n2", "ls", LOG).stdout)
         refused(report, "major: no way back afterwards", typed(it, "n1", BACK), "to go back to")
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+        it.run("wait", "promoted", "--not", "n1")
         report.check("major: the next failover is proven", it.verdict(it.promoted())["decision"] == "permit")
         it.run("workload", "stop")
         done = it.run("verify", check=False)

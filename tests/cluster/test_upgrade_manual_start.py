@@ -80,7 +80,7 @@ def resumed(report):
         succeeded(report, "resumed: the conversion is repeated", typed(it, "n1", UPGRADE))
         report.check("resumed: the new version has the commit", all_run(it, NEW) and has_commit(it, "n3"))
         it.run("power", "off", "n1")
-        it.run("wait", "promoted", "--not", "n1", "--timeout", "90")
+        it.run("wait", "promoted", "--not", "n1")
         done = it.on(it.promoted(), *BACK.split(), "--dry-run", check=False, timeout=300)
         report.check("resumed: a revert on a standby warns of the earlier commit", "from BEFORE the upgrade" in said(done), said(done))
 

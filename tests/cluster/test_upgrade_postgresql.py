@@ -65,7 +65,7 @@ def node_upgrade(report, it, node, new, boots):
     if it.promoted() == node:
         other = next(n for n in ("n2", "n3") if n != node)
         it.on(node, "vouch", "--quiet", "--yes", "switchover", other, timeout=200)
-        it.wait_for("the others count", lambda: len(counted(it)) == 2, 120)
+        it.wait_for("the others count", lambda: len(counted(it)) == 2)
     typed(report, it, node, away, "is emptied")
     report.check("upgrade: no server runs on %s while its packages change (P6-A3)" % node, stopped(it, node))
     if "apt-get install" not in install:
@@ -76,9 +76,9 @@ def node_upgrade(report, it, node, new, boots):
         it.run("power", "off", node)
         it.run("power", "on", node)
         it.wait_for("%s is back" % node, lambda: it.on("n1", "crm_mon", "-1").stdout.count(node) > 0 and any(
-            n["node"] == node and n["cluster"].startswith("online") for n in it.state()["nodes"]), 120)
+            n["node"] == node and n["cluster"].startswith("online") for n in it.state()["nodes"]))
     typed(report, it, node, back, "works again")
-    it.wait_for("all count again", lambda: len(counted(it)) == 2, 120)
+    it.wait_for("all count again", lambda: len(counted(it)) == 2)
 
 
 def minor(report):
@@ -89,7 +89,7 @@ def minor(report):
     old, new = known[0], known[-1]
     stages = {release: stage(release, here) for release in (old, new)}
     with lab("mi", stage=stages[old]) as it:
-        it.wait_for("both standbys count", lambda: len(counted(it)) == 2, 120)
+        it.wait_for("both standbys count", lambda: len(counted(it)) == 2)
         print("# PostgreSQL %s, then %s" % (old, new), flush=True)
         it.run("workload", "start")
         time.sleep(2)

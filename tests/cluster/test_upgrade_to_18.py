@@ -90,7 +90,7 @@ def prepare(it: Lab, bindir: str) -> None:
 def recovered(it: Lab, bindir: str) -> str:
     """Recovers the old backup with PostgreSQL's default targets, once the archiver has caught up."""
     it.sql("n1", "select pg_switch_wal()")
-    it.wait_for("the WAL is archived", lambda: not it.sql("n1", "select name from pg_ls_archive_statusdir() where name ~ 'ready'"), 120)
+    it.wait_for("the WAL is archived", lambda: not it.sql("n1", "select name from pg_ls_archive_statusdir() where name ~ 'ready'"))
     shell(it, "n1", "cp -a backup restored; rm restored/standby.signal; : >restored/vouch.conf; : >restored/recovery.signal; "
           f"{bindir}/pg_ctl -D restored -l restored.log -o '-p 5440 -k {HOME} --archive_mode=off --max_logical_replication_workers=0' "
           "start || { tail restored.log >&2; false; }")
@@ -118,7 +118,7 @@ def revert(report: Report, it: Lab, bindir: str) -> None:
         numbers = [int(name[:8], 16) for name in shell(it, "n1", "cd archive; ls *.history").split()]
         return numbers[-1] - numbers[0] + 1 == len(numbers)
 
-    it.wait_for("the archive has every timeline number", is_bridged, 120)
+    it.wait_for("the archive has every timeline number", is_bridged)
     rows = recovered(it, bindir)
     report.check("from 17: the old backup recovers past the revert", rows == it.sql("n1", ROWS) and rows.endswith("4"), rows)
 

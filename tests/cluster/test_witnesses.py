@@ -106,7 +106,7 @@ def after_lost_write(report, it):
     for node in (third, old):
         standby(it, new, node, True)
         it.wait_for(node + " is stopped", lambda n=node: is_stopped(it, n))
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     for node in (old, third):
         subprocess.run(["cp", "-a", disk(it, node, "var-lib-pacemaker/cib"), disk(it, node, "var-lib-pacemaker/saved")], check=True)
     unban(it, new)
@@ -185,10 +185,10 @@ def erased(report):
         pacemaker_stop(it, off)
         power(it, "off", off)
         it.wait_for(off + " has left the ring", lambda: off not in it.on(primary, "corosync-quorumtool", "-l").stdout)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.contract_set(primary, "--k=0", "--reason=alone")
         commit(it, primary, "alone", 100)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         power(it, "off", primary, idle)
         subprocess.run(["find", disk(it, idle, "var-lib-pacemaker/cib"), "-mindepth", "1", "-delete"], check=True)
         power(it, "on", off, idle)
@@ -219,7 +219,7 @@ def pair(report):
         before = len(it.decisions(old))
         power(it, "off", old)
         it.wait_for(new + " takes over", lambda: it.promoted() == new)
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.contract_set(new, "--k=0", "--reason=alone")
         commit(it, new, "alone", 100)
         power(it, "off", new)
@@ -254,7 +254,7 @@ def survivor(report):
         done = signing.sign(it, left, "vouch accept-loss", left)
         if not report.check("survivor: vouch accept-loss promotes it", done.returncode == 0 and it.promoted() == left, done.stdout):
             return
-        it.run("wait", "idle", "--timeout", "60")
+        it.run("wait", "idle")
         it.contract_set(left, "--k=0", "--reason=alone")
         commit(it, left, "alone", 100)
 

@@ -50,7 +50,7 @@ def configure(it: Lab, name: str, value: str) -> None:
     maintenance(it, "true")
     it.on("n1", "cibadmin", "--create", "--scope", "resources", "--xml-text", ElementTree.tostring(clone, "unicode"))
     it.on("n1", "crm_resource", "--refresh")
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     maintenance(it, "false")
 
 
@@ -85,7 +85,7 @@ def wrong_parameters(report: Report) -> None:
         for name, value, words in WRONG:
             configure(it, name, value)
             said = it.becomes(lambda w=words: w in it.on("n1", "crm_mon", "-1").stdout)
-            it.run("wait", "idle", "--timeout", "60")
+            it.run("wait", "idle")
             seen = it.on("n1", "crm_mon", "-1").stdout
             report.check("%s=%s: said, and the primary goes on (P6-A3)" % (name, value), said and it.sql(
                 "n1", "select pg_postmaster_start_time() || ' ' || pg_is_in_recovery()") == began + " false", seen)

@@ -76,7 +76,7 @@ def roles(it: Lab) -> tuple[str, ...]:
     it.wait_for("all stream", lambda: it.all_stream(count - 1))
     primary = it.promoted()
     it.wait_for("all are admitted", lambda: it.sql(primary, "select count(distinct node) from vouch.admission") == str(count))
-    it.run("wait", "idle", "--timeout", "60")
+    it.run("wait", "idle")
     return (primary, *(n for n in NODES[:count] if n != primary))
 
 

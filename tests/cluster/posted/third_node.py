@@ -19,12 +19,12 @@ def voter_lost(c: Cluster) -> None:
     unharmed(c)
     started = c.sql("select pg_postmaster_start_time()")
     c.it.run("power", "off", "n3")
-    c.it.run("wait", "offline", "--node", "n3", "--timeout", "60")
-    c.it.run("wait", "idle", "--timeout", "60")
+    c.it.run("wait", "offline", "--node", "n3")
+    c.it.run("wait", "idle")
     said = c.it.on(c.named("primary"), "vouch", "status", check=False).stdout
     c.expect(said.startswith(c.named("primary") + " is the primary"), "without the third node vouch says: " + said)
     c.it.run("power", "on", "n3")
-    c.it.run("wait", "online", "--timeout", "60")
+    c.it.run("wait", "online")
     c.expect(c.sql("select pg_postmaster_start_time()") == started, "the primary was started again")
 
 
