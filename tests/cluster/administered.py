@@ -28,14 +28,11 @@ LIMITS = f"pid=$({POSTMASTER}); awk '/open files/ {{ print $4, $5 }}' /proc/$pid
 
 class Cluster:
     def __init__(self, it: Lab, report: Report) -> None:
-        self.it, self.report, self.lab = it, report, vouchlab.lab.Lab(it.name)
+        self.it, self.report, self.lab = it, report.about("systemd on " + SUITE), vouchlab.lab.Lab(it.name)
 
     def sh(self, node: str, script: str) -> str:
         variables = f"major={self.lab.options['postgresql']}", "DEBIAN_FRONTEND=noninteractive"
         return str(self.it.on(node, "env", *variables, "sh", "-ec", script, timeout=fresh.PATIENCE_S).stdout.strip())
-
-    def check(self, what: str, good: object, why: object = "") -> None:
-        self.report.check(f"systemd on {SUITE}: {what}", good, why)
 
     def primary(self) -> str:
         self.it.wait_for("there is a primary", self.it.promoted)
@@ -63,10 +60,10 @@ class Cluster:
         for node in NODES:
             provision.wait_for_boot(self.lab, node)
         states = {node: self.sh(node, "systemctl is-system-running || systemctl --failed --no-legend") for node in NODES}
-        self.check(f"{when}, every system is running", set(states.values()) == {"running"}, states)
+        self.report.check(f"{when}, every system is running", set(states.values()) == {"running"}, states)
         limits = {node: " ".join(self.sh(node, LIMITS).split()) for node in servers}
-        self.check(f"{when}, the limits are the user's", set(limits.values()) == {"3456 3456 1 123"}, limits)
-        self.check(f"{when}, the archive works with its environment", self.archives(primary))
+        self.report.check(f"{when}, the limits are the user's", set(limits.values()) == {"3456 3456 1 123"}, limits)
+        self.report.check(f"{when}, the archive works with its environment", self.archives(primary))
 
     def wait_for_commits(self) -> None:
         primary, count = self.primary(), "select count(*) from acked"
@@ -87,7 +84,7 @@ class Cluster:
         self.wait_for_commits()
         self.it.run("workload", "stop")
         done = self.it.run("verify", check=False)
-        self.check(f"after {name}, no acknowledged commit is lost", done.returncode == 0, done.stdout + done.stderr)
+        self.report.check(f"after {name}, no acknowledged commit is lost", done.returncode == 0, done.stdout + done.stderr)
         self.check_machines("after " + name, self.primary(), NODES if managed else [self.primary()])
 
     def set_up(self) -> None:
@@ -115,7 +112,7 @@ class Cluster:
             for node in NODES:
                 self.sh(node, "apt-get -y install --reinstall /var/tmp/vouch.deb /var/tmp/vouch-module.deb")
             self.remove_module(self.primary())
-        self.check("a package upgrade restarts no server", self.postmasters() == before)
+        self.report.check("a package upgrade restarts no server", self.postmasters() == before)
 
     def remove_module(self, node: str) -> None:
         """A parallel worker loads the libraries of its leader by name, so it would be the first to miss the file."""
@@ -125,17 +122,17 @@ class Cluster:
                            "where name in ('force_parallel_mode', 'debug_parallel_query'); explain analyze table parallel")
         self.it.sql(node, "drop table parallel")
         mapped = self.sh(node, "cat /proc/$(pgrep -ox postgres)/maps")
-        self.check("the server keeps its module after the package's removal",
-                   "/lib/vouch.so (deleted)" in mapped and "Workers Launched: 1" in plan, plan)
+        self.report.check("the server keeps its module after the package's removal",
+                          "/lib/vouch.so (deleted)" in mapped and "Workers Launched: 1" in plan, plan)
         self.sh(node, "dpkg --install /var/tmp/vouch-module.deb")
 
     def refuses(self, node: str, verb: str, where: str) -> str:
         """Returns the advised command."""
         done = self.it.on(node, "apt-get", "-y", verb, "vouch", check=False)
         advice = "".join(line.strip() for line in (done.stdout + done.stderr).splitlines() if line.startswith("    vouch leave"))
-        self.check(f"apt-get {verb} is refused {where}", done.returncode != 0 and advice, done.stdout + done.stderr)
+        self.report.check(f"apt-get {verb} is refused {where}", done.returncode != 0 and advice, done.stdout + done.stderr)
         status = self.sh(node, "dpkg-query -W -f '${Status}' vouch")
-        self.check(f"the package stays installed {where}", status == "install ok installed", status)
+        self.report.check(f"the package stays installed {where}", status == "install ok installed", status)
         return advice
 
     def leave_and_purge(self) -> None:
@@ -148,9 +145,9 @@ class Cluster:
         before = self.sh(primary, POSTMASTER)
         for node in NODES:
             self.sh(node, "apt-get -y purge vouch 'postgresql-*-vouch'")
-        self.check("a purge stops no server", self.sh(primary, POSTMASTER) == before)
+        self.report.check("a purge stops no server", self.sh(primary, POSTMASTER) == before)
         left = [self.sh(node, "find /usr/bin /etc/systemd /run/systemd/system -name 'vouch*'") for node in NODES]
-        self.check("a purge leaves no program, unit or drop-in", not any(left), left)
+        self.report.check("a purge leaves no program, unit or drop-in", not any(left), left)
         self.check_machines("after a purge", primary, [primary])
 
 

@@ -15,6 +15,7 @@ import typing
 
 import advisory
 import fresh
+from expectations import Expectations
 from trial import Trial
 
 labtest: typing.Any = importlib.import_module("labtest")
@@ -39,7 +40,7 @@ class Server(typing.NamedTuple):
     is_upgraded: bool = False  # the nodes have the programs of NEW_MAJOR as well
 
 
-class Database:
+class Database(Expectations):
     """The nodes, as a trial sees them."""
 
     def __init__(self, it: typing.Any, server: Server) -> None:
@@ -76,10 +77,6 @@ class Database:
 
     def control(self, action: str) -> None:
         self.shell(self.primary, "pg_ctlcluster %s %s %s </dev/null >/dev/null" % (self.major, self.server.name, action))
-
-    def expect(self, so: object, otherwise: str) -> None:
-        if not so:
-            self.wrong.append(otherwise)
 
     def same(self, what: str, found: object, wanted: object) -> None:
         self.expect(found == wanted, "%s is %r, not %r" % (what, found, wanted))

@@ -12,6 +12,7 @@ import signal
 import subprocess
 import typing
 
+import commands_run
 from labtest import Failed, Lab, Report, lab
 from secrets_watch import Watch
 import vouchlab.database
@@ -52,8 +53,10 @@ def inside(it: Lab, node: str, *command: str) -> typing.List[str]:
 
 def fed(it: Lab, node: str, *words: str, secret: str = "") -> "subprocess.CompletedProcess[str]":
     """vouch, with a secret on its standard input."""
-    return subprocess.run(inside(it, node, "vouch", *words), input=secret, capture_output=True, encoding="utf-8",
+    done = subprocess.run(inside(it, node, "vouch", *words), input=secret, capture_output=True, encoding="utf-8",
                           timeout=PATIENCE_S, check=False, env=CLEAN_ENV)
+    commands_run.record(("vouch", *words), done.returncode)
+    return done
 
 
 def scripted(it: Lab, node: str, *words: str, secret: str = "") -> Answer:

@@ -9,6 +9,8 @@ import subprocess
 import sys
 import time
 
+import commands_run
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOP = os.path.dirname(os.path.dirname(HERE))
 # Empty: what is installed on this machine.
@@ -44,15 +46,35 @@ class Failed(Exception):
 
 class Report:
     def __init__(self):
-        self.failed = 0
+        self.results, self.prefix = [], ""
+
+    @property
+    def failed(self):
+        return self.results.count(False)
+
+    def about(self, subject):
+        """The same report, with the subject before the name of each check."""
+        other = Report()
+        other.results, other.prefix = self.results, "%s%s: " % (self.prefix, subject)
+        return other
 
     def check(self, name, ok, why=""):
+        name = self.prefix + name
+        self.results.append(bool(ok))
         if ok:
             print("ok " + name, flush=True)
         else:
-            self.failed += 1
             print("not ok %s: %s" % (name, str(why).strip().replace("\n", " | ")[:2000]), flush=True)
         return ok
+
+    def no_problem(self, name, problem):
+        return self.check(name, not problem, problem)
+
+    def command(self, name, done, code=0, prints=""):
+        """Checks the exit code of a finished command, and that its output has this text, wherever its lines break."""
+        output = done.stdout + done.stderr
+        return self.check(name, done.returncode == code and prints in " ".join(output.split()),
+                          "exit code %d: %s" % (done.returncode, output))
 
 
 class Lab:
@@ -81,6 +103,7 @@ class Lab:
         else:
             done = subprocess.run(line, capture_output=True, text=True, timeout=timeout, check=False,
                                   stdin=subprocess.DEVNULL, env=CLEAN_ENV)
+            commands_run.record(command, done.returncode)
         if check and done.returncode != 0:
             raise Failed("on %s: %s: exit %d: %s" % (node, " ".join(command), done.returncode,
                                                      (done.stderr + done.stdout).strip()[-1500:]))

@@ -6,7 +6,8 @@ import re
 import subprocess
 import textwrap
 
-from labtest import TOP, Failed, Lab
+from fresh import ETC
+from labtest import TOP, Failed, Lab, Report
 
 VIRTUAL_IP = "10.86.0.100"
 
@@ -86,3 +87,9 @@ def typed(it: Lab, node: str, text: str) -> "subprocess.CompletedProcess[str]":
     own = own.replace("10.0.0.0/24", "10.86.0.0/24").replace("10.0.0.100", VIRTUAL_IP)
     done: "subprocess.CompletedProcess[str]" = it.on(node, "bash", "-c", "cd /\n" + SHELL + own, check=False, timeout=300)
     return done
+
+
+def step(report: Report, it: Lab, nodes: tuple[str, ...], text: str) -> None:
+    """Runs a step of the manual on each node, and checks that it succeeds."""
+    for node in nodes:
+        report.command("on %s: %s" % (node, text.strip().splitlines()[0][:60]), typed(it, node, text.replace("/etc/postgresql/15/main", ETC)))

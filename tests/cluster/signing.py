@@ -7,6 +7,7 @@ import subprocess
 import time
 from typing import Any, Callable, Optional
 
+import commands_run
 from labtest import PATIENCE_S, Failed
 import vouchlab.lab
 import vouchlab.nodes
@@ -44,6 +45,7 @@ def answer(it: Any, node: str, command: str, answers: dict[bytes, str], ahead: s
                 os.write(keyboard, answers.pop(question).encode() + b"\n")
     os.close(keyboard)
     os.close(terminal)
+    commands_run.record(("sh", "-c", command), child.returncode)
     return subprocess.CompletedProcess(command, child.returncode, shown.decode().replace("\r", ""), "")
 
 

@@ -86,7 +86,7 @@ class Applications:
         return {", ".join((driver, way, *options)): self.client(driver, way, *options)
                 for driver in FORMS for way in ways if (driver, way) not in UNSUPPORTED}
 
-    def expect(self, what: str, clients: Clients, wanted: str) -> None:
+    def check_replies(self, what: str, clients: Clients, wanted: str) -> None:
         self.it.becomes(lambda: all(one.reply for one in clients.values()))
         wrong = {name: one.reply for name, one in clients.items() if not one.reply.startswith(wanted)}
         self.report.check("drivers: %s (%d clients)" % (what, len(clients)), clients and not wrong, wrong)
@@ -107,7 +107,7 @@ class Applications:
         # If all clients connected at once, their TLS handshakes could exceed the connect timeouts.
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             list(pool.map(retry, clients))
-        self.expect(when + ", writers commit and readers reach a standby", clients, "ok")
+        self.check_replies(when + ", writers commit and readers reach a standby", clients, "ok")
 
     def await_events(self, node: str, event: str, count: int) -> None:
         self.it.wait_for("%d sessions wait for %s" % (count, event),
@@ -147,8 +147,8 @@ def slow_query_and_reader(apps: Applications) -> None:
     apps.it.on("n1", "vouch", "reload")
     time.sleep(TCP_UT_S + 2)
     libpq, others = split(apps.limited, "psycopg")
-    apps.expect("--socket-timeout fails a slow query", others, "error")
-    apps.expect("--socket-timeout does not limit libpq", libpq, "ok")
+    apps.check_replies("--socket-timeout fails a slow query", others, "error")
+    apps.check_replies("--socket-timeout does not limit libpq", libpq, "ok")
     for one in apps.default.values():
         one.process.send_signal(signal.SIGSTOP)
     holder.ask("select pg_advisory_unlock(1)")
@@ -156,7 +156,7 @@ def slow_query_and_reader(apps: Applications) -> None:
     time.sleep(10)
     for one in apps.default.values():
         one.process.send_signal(signal.SIGCONT)
-    apps.expect("a slow insert survives the reloads, and a reader that pauses gets its result", apps.default, "ok read")
+    apps.check_replies("a slow insert survives the reloads, and a reader that pauses gets its result", apps.default, "ok read")
 
 
 def slow_write(apps: Applications) -> None:
@@ -167,9 +167,9 @@ def slow_write(apps: Applications) -> None:
     apps.it.on("n1", "kill", "-STOP", *backends)
     send(clients, WRITE % ("length('%s')" % ("x" * 2000000)))
     time.sleep(10)
-    apps.expect("as its note states, libpq's default fails a write that the server does not read", split(libpq, "HAProxy")[1], "error")
+    apps.check_replies("as its note states, libpq's default fails a write that the server does not read", split(libpq, "HAProxy")[1], "error")
     apps.it.on("n1", "kill", "-CONT", *backends)
-    apps.expect("the other strings complete that write", others, "ok written")
+    apps.check_replies("the other strings complete that write", others, "ok written")
     done = subprocess.run(outside(apps.it, PG_BIN + "psql", "-X", apps.string("writers", "libpq"), "-c",
                                   "create temp table slow (t text check (pg_sleep(0.01)::text = ''))", "-c", "copy slow from stdin"),
                           input=("x" * 10000 + "\n") * 1000, capture_output=True, text=True, check=False)
@@ -211,8 +211,8 @@ def power_failure(apps: Applications, node: str) -> None:
     apps.it.run("power", "off", node)
     send(sending, WRITE % 2)
     unaware, aware = split(apps.default, "(jdbc|asyncpg|pgx), (writers|address)")
-    apps.expect("a statement that is sent to a dead primary fails", sending, "error")
-    apps.expect("libpq, node-postgres and HAProxy end a wait for a dead primary", aware, "error")
+    apps.check_replies("a statement that is sent to a dead primary fails", sending, "error")
+    apps.check_replies("libpq, node-postgres and HAProxy end a wait for a dead primary", aware, "error")
     apps.reach("after the failover", {**aware, **sending, **apps.limited})
     replies = {name: one.reply for name, one in split(unaware, "pgx")[1].items() if one.reply}
     apps.report.check("drivers: as the notes state, JDBC and asyncpg still hang without a limit", not replies, replies)
@@ -238,7 +238,7 @@ class Prometheus(Program):
         command = outside(self.apps.it, "promtool", "query", "instant", "--format=json", "http://127.0.0.1:9090", expression)
         return json.loads(subprocess.run(command, capture_output=True, check=False, env={"PATH": os.environ["PATH"]}).stdout or "null")
 
-    def check(self, when: str, primary: str, nodes: tuple[str, ...]) -> None:
+    def check_primary(self, when: str, primary: str, nodes: tuple[str, ...]) -> None:
         for node in nodes:
             self.apps.it.on(node, "vouch", "metrics", "--textfile=/run/textfile/vouch.prom")
         self.apps.report.check("drivers: %s, Prometheus has the primary from every node" % when, self.apps.it.becomes(
@@ -262,7 +262,7 @@ def run(options: tuple[str, ...], report: Report) -> None:
                      done.stdout == apps.printed()["reader_address"]["node-postgres"] + "\n" and "IP:" + apps.reader_address in done.stderr, done)
         it.wait_for("there is a table", lambda: apps.default["psycopg2, writers"].ask("create table if not exists orders (id int); select 1") == "ok 1")
         apps.reach("at first", everyone)
-        prometheus.check("at first", "n1", NODES)
+        prometheus.check_primary("at first", "n1", NODES)
         prometheus.process.send_signal(signal.SIGHUP)
         if not options:
             other_sslmodes(apps)
@@ -273,10 +273,10 @@ def run(options: tuple[str, ...], report: Report) -> None:
         for node in ("n2", "n1"):
             scripted(it, node, "switchover", node)
             apps.reach("after the switchover to " + node, everyone)
-            prometheus.check("after the switchover to " + node, node, NODES)
+            prometheus.check_primary("after the switchover to " + node, node, NODES)
             it.all_stream()
         power_failure(apps, "n1")
-        prometheus.check("after the failover", next(node for node in NODES[1:] if it.sql(node, ROLE) == "false"), NODES[1:])
+        prometheus.check_primary("after the failover", next(node for node in NODES[1:] if it.sql(node, ROLE) == "false"), NODES[1:])
         prometheus.check_expressions()
         # Without a role in its string, a client of the virtual IP could meet the former primary.
         wrong = [name for name, one in everyone.items() if "address" not in name and any("read-only transaction" in line for _, line in one.lines)]

@@ -64,7 +64,7 @@ class State:
 
 class Journey:
     def __init__(self, report, db):
-        self.report, self.db, self.it = report, db, db.it
+        self.whole_report, self.db, self.it = report, db, db.it
         self.began = time.monotonic()
         self.members = ["n1"]  # the nodes that run a server of this database
         self.powered = list(NODES)
@@ -72,14 +72,15 @@ class Journey:
         self.before = self.original = self.before_failover = self.before_upgrade = None
         self.is_confirmed = False
 
-    def check(self, what, problem):
-        return self.report.check("%s: %s" % (self.step, what), not problem, problem)
+    @property
+    def report(self):
+        return self.whole_report.about(self.step)
 
     def probe(self, what, probe):
         try:
-            return self.check(what, probe())
+            return self.report.no_problem(what, probe())
         except Failed as error:
-            return self.check(what, error)
+            return self.report.no_problem(what, error)
 
     def begin(self, step, prepares=True):
         print("# %s begins after %d s" % (step, time.monotonic() - self.began), flush=True)
@@ -112,7 +113,7 @@ class Journey:
         found = [str(difference) for difference in self.before.changes(State(self.db, self.powered))]
         found += ["%s became %s" % (set(old.split("\n")) - set(new.split("\n")), set(new.split("\n")) - set(old.split("\n")))
                   for old, new in zip(footprint, self.footprint()) if old != new]
-        self.check(what + " changes nothing", found)
+        self.report.no_problem(what + " changes nothing", found)
 
     def plan_print(self, node, words):
         """Runs the command so that it cannot act. Returns its exit code, or 0 if it has got as far as its question."""
@@ -136,7 +137,7 @@ class Journey:
                 return refused, True
             named = [name for name in remedies if name not in refused and names(self.plan, name)]
             if code != 1 or not named:
-                self.check("the command shows its plan", "exit %d: %s" % (code, self.plan[-600:]))
+                self.report.no_problem("the command shows its plan", "exit %d: %s" % (code, self.plan[-600:]))
                 return refused, False
             self.check_untouched("the refusal of " + ", ".join(named), footprint)
             refused += named
@@ -150,13 +151,13 @@ class Journey:
         code, text = self.vouch(node, [*words, "--yes"])
         option = re.search(r"--discard=[a-z,-]*[a-z]", text)
         if code != 0 and option:
-            self.check("--yes alone is refused with exit code 1", code != 1 and code)
+            self.report.no_problem("--yes alone is refused with exit code 1", code != 1 and code)
             self.check_untouched("--yes alone", footprint)
             self.is_confirmed = True
             code, text = self.vouch(node, [*words, "--yes", option[0]])
         elif "This destroys data" in self.plan:
-            self.check("--yes alone is refused", "exit %d" % code)
-        return text if self.check("the command succeeds", code != 0 and "exit %d: %s" % (code, text[-800:])) else None
+            self.report.no_problem("--yes alone is refused", "exit %d" % code)
+        return text if self.report.no_problem("the command succeeds", code != 0 and "exit %d: %s" % (code, text[-800:])) else None
 
     def command(self, node, *words, remedies=None):
         self.plan_read(node, words, remedies or {})
@@ -179,9 +180,9 @@ class Journey:
                 print("# named: %s (%s)" % (difference, ", ".join(places)), flush=True)
             else:
                 unnamed += 1
-                self.check("the plan did not name", "%s (%s)" % (difference, ", ".join(places)))
+                self.report.no_problem("the plan did not name", "%s (%s)" % (difference, ", ".join(places)))
         if not unnamed:
-            self.check(what, "")
+            self.report.no_problem(what, "")
 
     def is_vouchs_setting(self, difference):
         """Returns true for a setting that the administrator has left at its default, and that setup announced vouch would set."""
@@ -207,7 +208,7 @@ class Journey:
             self.judge({one: [copy + " against the primary"] for one in differences(after.service, after.nodes[copy], COPIED_KINDS)
                         if not (one.kind == "link" and one.key in own)}, is_excused, "%s has what the primary has" % copy)
         lost = [difference.key for difference, places in found.items() if "the primary" in places and after.has_lost(difference)]
-        self.check("no data is lost without a confirmation of its own", not self.is_confirmed and lost)
+        self.report.no_problem("no data is lost without a confirmation of its own", not self.is_confirmed and lost)
         self.probe("pg_amcheck finds nothing", full.on_each([self.db.primary] + [copy] * bool(copy), self.db.corruption))
         self.clients_check(after, found, may_lose_feed)
         return after
@@ -233,15 +234,15 @@ class Journey:
     def setup(self):
         self.begin("setup")
         self.original = self.before
-        self.check("the inventory has an item of every kind", (SERVICE_KINDS | DISK_KINDS) - {kind for kind, _ in self.before.service})
+        self.report.no_problem("the inventory has an item of every kind", (SERVICE_KINDS | DISK_KINDS) - {kind for kind, _ in self.before.service})
         text = self.command("n1", "setup")
         self.setup_plan = self.plan
         tokens = re.findall(r"\b[0-9A-Za-z]{5}(?:-[0-9A-Za-z]{5}){3}\b", text or self.vouch("n1", ["setup", "--invite", "--yes"])[1])
         if not tokens:
             raise Failed("vouch setup printed no join token")
         self.token = tokens[-1]
-        self.check("the plan warns of the writers that wait for no standby",
-                   [name for name in (full.SUBSCRIPTION, full.ASYNCHRONOUS_FUNCTION) if not names(section_of(self.plan, "Warning"), name)])
+        self.report.no_problem("the plan warns of the writers that wait for no standby",
+                               [name for name in (full.SUBSCRIPTION, full.ASYNCHRONOUS_FUNCTION) if not names(section_of(self.plan, "Warning"), name)])
         self.end()
 
     def join(self, node):
@@ -299,7 +300,7 @@ class Journey:
                          "accepts no connections" in self.it.on("n2", "vouch", "health", check=False).stdout)
         self.begin("rejoin")
         self.command("n2", "rejoin", remedies={full.MOUNT: lambda: self.db.mount_move("n2")})
-        self.check("the plan names the table whose rows are discarded", not names(self.plan, "fast_log") and self.plan)
+        self.report.no_problem("the plan names the table whose rows are discarded", not names(self.plan, "fast_log") and self.plan)
         # A diverged server accepts no connections. It still had the settings and slots that it had as the primary.
         self.before.nodes["n2"].update({key: item for key, item in self.before_failover.nodes["n2"].items() if key[0] not in FILE_KINDS})
         self.members = list(NODES)
@@ -314,7 +315,7 @@ class Journey:
         earlier = started()
         self.command(self.db.primary, "restart")
         self.settle()
-        self.check("every server was restarted", earlier & started())
+        self.report.no_problem("every server was restarted", earlier & started())
         self.end()
 
     @contextlib.contextmanager
@@ -346,7 +347,7 @@ class Journey:
         self.begin("upgrade")
         with self.agents_hurried():
             refused, has_plan = self.plan_read(db.primary, words, remedies)
-            self.check("the prepared transaction is refused by name", full.PREPARED not in refused and self.plan)
+            self.report.no_problem("the prepared transaction is refused by name", full.PREPARED not in refused and self.plan)
             if full.PREPARED not in refused or not has_plan:
                 # That has been reported. Without these two items the remaining steps can still be tested.
                 for name in {full.PREPARED, full.TABLESPACE} - set(refused):
@@ -354,7 +355,7 @@ class Journey:
                 self.before = State(db, NODES)
                 self.plan_read(db.primary, words, {})
             self.before_upgrade = (self.before, self.marker)
-            self.check("the plan names the new data directory", not names(self.plan, "/var/lib/postgresql/%s/main" % full.NEW_MAJOR))
+            self.report.no_problem("the plan names the new data directory", not names(self.plan, "/var/lib/postgresql/%s/main" % full.NEW_MAJOR))
             self.act(db.primary, words)
             self.settle(db.primary)
         self.version_check(full.NEW_MAJOR)
@@ -364,7 +365,7 @@ class Journey:
     def version_check(self, major):
         self.db.major = major
         versions = {self.db.sql("show server_version", node=node).split(".")[0] for node in NODES}
-        if not self.check("every server runs version " + major, versions != {major} and versions):
+        if not self.report.no_problem("every server runs version " + major, versions != {major} and versions):
             raise Failed("%s has not happened" % self.step)
 
     def back(self):
@@ -391,10 +392,10 @@ class Journey:
         for node in sorted(set(NODES) - {self.db.primary}):
             plans.append(self.vouch(node, ["leave", "--dry-run"])[1])
             code, text = self.vouch(node, ["leave", "--yes"])
-            self.check("the command succeeds on " + node, code != 0 and text)
+            self.report.no_problem("the command succeeds on " + node, code != 0 and text)
         self.plan = "\n".join(plans)
         after = self.end(also_excused=is_restored)
-        self.check("nothing of vouch is left in the database", [key for key in after.service if is_vouchs(*key) and key[0] != "file"])
+        self.report.no_problem("nothing of vouch is left in the database", [key for key in after.service if is_vouchs(*key) and key[0] != "file"])
 
     def control(self):
         """The positive control: damages one item of each kind, which the comparison and the probes have to notice."""
@@ -404,13 +405,13 @@ class Journey:
         db.shell(db.primary, DAMAGE_FILES, fresh.ETC, fresh.PGDATA)
         db.sql("select pg_reload_conf(); select pg_sleep(1)")
         found = self.before.changes(State(db, self.powered))
-        self.check("the comparison finds a difference of every kind", (SERVICE_KINDS | DISK_KINDS) - {one.kind for one in found})
+        self.report.no_problem("the comparison finds a difference of every kind", (SERVICE_KINDS | DISK_KINDS) - {one.kind for one in found})
         plan = 'This changes work_mem, cdc_reader_2, my_etl origin and "session ""cache"" ü".'
         excused = {one.name for one in found if is_named(plan, one)}
-        self.check("a plan excuses only the items that it names", excused != {"work_mem", 'session "cache" ü'} and excused)
-        self.check("pg_amcheck finds a damaged index", "lacks matching index tuple" not in db.corruption(db.primary))
-        self.check("a refused login is noticed", not db.login_problem(db.primary))
-        self.check("a file that the group cannot read is noticed", not db.group_problem(db.primary))
+        self.report.no_problem("a plan excuses only the items that it names", excused != {"work_mem", 'session "cache" ü'} and excused)
+        self.report.no_problem("pg_amcheck finds a damaged index", "lacks matching index tuple" not in db.corruption(db.primary))
+        self.report.no_problem("a refused login is noticed", not db.login_problem(db.primary))
+        self.report.no_problem("a file that the group cannot read is noticed", not db.group_problem(db.primary))
 
 
 DAMAGE_SQL = '''

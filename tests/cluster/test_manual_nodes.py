@@ -8,17 +8,11 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import ETC, NODES, at_terminal, fresh_lab, join, scripted, server_make, survives  # noqa: E402
+from fresh import NODES, at_terminal, fresh_lab, join, scripted, server_make, survives  # noqa: E402
 from labtest import Failed, Lab, Report, main  # noqa: E402
-from manual import commands, typed  # noqa: E402
+from manual import commands, step  # noqa: E402
 
 STOP = "systemctl stop postgresql"
-
-
-def step(report: Report, it: Lab, nodes: tuple[str, ...], text: str) -> None:
-    for node in nodes:
-        done = typed(it, node, text.replace("/etc/postgresql/15/main", ETC))
-        report.check("nodes: on %s: %s" % (node, text.splitlines()[0][:60]), done.returncode == 0, done.stdout + done.stderr)
 
 
 def invite_and_join(report: Report, it: Lab, node: str, invite: str, joining: str) -> None:

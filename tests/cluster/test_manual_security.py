@@ -10,9 +10,9 @@ import tempfile
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from certificates import authority, certificate  # noqa: E402
-from fresh import ETC, NODES, fresh_lab, scripted, set_up, survives  # noqa: E402
+from fresh import NODES, fresh_lab, scripted, set_up, survives  # noqa: E402
 from labtest import TOP, Lab, Report, main  # noqa: E402
-from manual import commands, troubles, typed  # noqa: E402
+from manual import commands, step, troubles, typed  # noqa: E402
 
 TLS = "/etc/vouch/tls/"
 SENDERS = "select pid from pg_stat_replication where state = 'streaming'"
@@ -20,12 +20,6 @@ SENDERS = "select pid from pg_stat_replication where state = 'streaming'"
 
 def address(node: str) -> str:
     return "10.86.0.1" + node[1:]
-
-
-def step(report: Report, it: Lab, nodes: tuple[str, ...], text: str) -> None:
-    for node in nodes:
-        done = typed(it, node, text.replace("/etc/postgresql/15/main", ETC))
-        report.check("security: on %s: %s" % (node, text.splitlines()[0][:60]), done.returncode == 0, done.stdout + done.stderr)
 
 
 def login(it: Lab, node: str, options: str) -> str:

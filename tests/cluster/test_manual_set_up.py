@@ -7,17 +7,11 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import Lab, Report, lab, main  # noqa: E402
-from manual import commands, troubles, typed  # noqa: E402
+from labtest import Report, lab, main  # noqa: E402
+from manual import commands, step, troubles, typed  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 PASSFILE = "echo '*:*:*:vouch:secret' >/etc/vouch/passfile\n"  # what the page has written with an editor
-
-
-def step(report: Report, it: Lab, nodes: tuple[str, ...], text: str) -> None:
-    for node in nodes:
-        done = typed(it, node, text)
-        report.check("set-up: on %s: %s" % (node, text.splitlines()[0][:60]), done.returncode == 0, done.stdout + done.stderr)
 
 
 def set_up(report: Report) -> None:

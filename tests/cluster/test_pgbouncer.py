@@ -70,7 +70,8 @@ class Pooler:
     def sql(self, database: str, query: str = ROLE) -> str:
         return answer(self.client(database, query))
 
-    def check(self, name: str, good: object) -> None:
+    def check_output(self, name: str, good: object) -> None:
+        """Also checks that the hook has not printed the password."""
         check(name, good and "sesame" not in self.output, self.output)
 
 
@@ -111,27 +112,27 @@ def configurations(pair: Pair) -> None:
         others = ["other", "axb"] if entries == odd else ["other"]
         with pooler(pair, entries, databases, count=count) as it:
             before = (it.home / "databases.ini").read_bytes().rstrip(b"\n")
-            it.check(name + ": the check passes, and leaves no trace", it.hook("check") and
-                     (it.home / "databases.ini").read_bytes().rstrip(b"\n") == before and
-                     "vouch_check" not in it.sql("pgbouncer", "SHOW DATABASES"))
-            it.check(name + ": the check prints where each entry points", it.output.count(" points at 127.0.0.1:%d. " % pair.ports["n2"]) ==
-                     len(databases.split()))
-            it.check(name + ": clients start on n2", all(it.sql(one) == "t" for one in used + others))
-            it.check(name + ": the pause spares other entries", it.hook("before-stop") and all(it.sql(one) == "t" for one in others))
+            it.check_output(name + ": the check passes, and leaves no trace", it.hook("check") and
+                            (it.home / "databases.ini").read_bytes().rstrip(b"\n") == before and
+                            "vouch_check" not in it.sql("pgbouncer", "SHOW DATABASES"))
+            it.check_output(name + ": the check prints where each entry points", it.output.count(" points at 127.0.0.1:%d. " % pair.ports["n2"]) ==
+                            len(databases.split()))
+            it.check_output(name + ": clients start on n2", all(it.sql(one) == "t" for one in used + others))
+            it.check_output(name + ": the pause spares other entries", it.hook("before-stop") and all(it.sql(one) == "t" for one in others))
             # The database without a client drops out of SHOW DATABASES.
             waiting = [it.client(one) for one in used[1:] or used]
             time.sleep(1)
-            it.check(name + ": waiting and new clients reach n1", it.hook("after-promote") and
-                     all(answer(one) == "f" for one in waiting) and all(it.sql(one) == "f" for one in used) and it.hook("after-stop"))
-            it.check(name + ": a failover outlasts a reload", it.hook("after-promote", "n2") and not it.sql("pgbouncer", "RELOAD") and
-                     all(it.sql(one) == "t" for one in used))
-            it.check(name + ": the pause ends without a primary", it.hook("before-stop") and it.hook("after-stop", "") and
-                     all(it.sql(one) == "t" for one in used))
-            it.check(name + ": after-stop alone ends a pause with a reload", it.hook("before-stop") and
-                     not it.sql("pgbouncer", "RELOAD") and it.hook("after-stop") and all(it.sql(one) == "f" for one in used))
+            it.check_output(name + ": waiting and new clients reach n1", it.hook("after-promote") and
+                            all(answer(one) == "f" for one in waiting) and all(it.sql(one) == "f" for one in used) and it.hook("after-stop"))
+            it.check_output(name + ": a failover outlasts a reload", it.hook("after-promote", "n2") and not it.sql("pgbouncer", "RELOAD") and
+                            all(it.sql(one) == "t" for one in used))
+            it.check_output(name + ": the pause ends without a primary", it.hook("before-stop") and it.hook("after-stop", "") and
+                            all(it.sql(one) == "t" for one in used))
+            it.check_output(name + ": after-stop alone ends a pause with a reload", it.hook("before-stop") and
+                            not it.sql("pgbouncer", "RELOAD") and it.hook("after-stop") and all(it.sql(one) == "f" for one in used))
             it.stop()
             it.start(count)
-            it.check(name + ": a restart changes nothing", it.sql(used[0]) == "f" and all(it.sql(one) == "t" for one in others))
+            it.check_output(name + ": a restart changes nothing", it.sql(used[0]) == "f" and all(it.sql(one) == "t" for one in others))
 
 
 def faults(pair: Pair) -> None:
@@ -144,18 +145,18 @@ def faults(pair: Pair) -> None:
             ("a missing entry", "", ": >databases.ini")):
         with pooler(pair, settings=settings) as it:
             subprocess.run(["sh", "-c", damage], cwd=it.home, check=True)
-            it.check(name + ": the check fails, as the hook does", not it.hook("check") and not it.hook("after-promote") and
-                     "vouch_check" not in (it.home / "databases.ini").read_text())
+            it.check_output(name + ": the check fails, as the hook does", not it.hook("check") and not it.hook("after-promote") and
+                            "vouch_check" not in (it.home / "databases.ini").read_text())
     with pooler(pair, "* = @\n", "other") as it:
-        it.check("another cluster's * entry stays", not it.hook("after-promote") and it.sql("postgres") == "t")
+        it.check_output("another cluster's * entry stays", not it.hook("after-promote") and it.sql("postgres") == "t")
     with pooler(pair, settings="auth_type = md5") as it:
-        it.check("the check ignores its caller's password", it.hook("after-promote", PGPASSWORD="secret") and
-                 not it.hook("check", PGPASSWORD="secret"))
+        it.check_output("the check ignores its caller's password", it.hook("after-promote", PGPASSWORD="secret") and
+                        not it.hook("check", PGPASSWORD="secret"))
     with pooler(pair, settings="server_tls_sslmode = require") as it:
         it.hook("before-stop")
         it.client("app")
         wait_for("a client waits", lambda: "|waiting" in it.sql("pgbouncer", "SHOW CLIENTS"))
-        it.check("the hook fails while clients get no connection", not it.hook("after-promote") and "no connection" in it.output)
+        it.check_output("the hook fails while clients get no connection", not it.hook("after-promote") and "no connection" in it.output)
 
 
 def lost_server(pair: Pair) -> None:
@@ -166,9 +167,9 @@ def lost_server(pair: Pair) -> None:
             stuck = it.client("app")
             wait_for("the query hangs", lambda: "|active|" in it.sql("pgbouncer", "SHOW SERVERS"))
             it.sql("pgbouncer", "RECONNECT")
-            it.check("a query on the primary is left alone", it.hook("after-promote", "n2") and stuck.poll() is None)
-            it.check("a query on a lost server frees the pool", it.hook("after-promote") and "database removed" in answer(stuck) and
-                     it.sql("app") == "f")
+            it.check_output("a query on the primary is left alone", it.hook("after-promote", "n2") and stuck.poll() is None)
+            it.check_output("a query on a lost server frees the pool", it.hook("after-promote") and "database removed" in answer(stuck) and
+                            it.sql("app") == "f")
         finally:
             os.kill(backend, signal.SIGCONT)
 
@@ -181,8 +182,8 @@ def running_server(pair: Pair) -> None:
                          "-f", str(it.home / "queries")) for _ in range(8)]
         wait_for("the queries run", lambda: it.sql("pgbouncer", "SHOW SERVERS").count("|active|") == len(busy))
         time.sleep(2)  # The queries no longer end together.
-        it.check("short queries on a running server cause no KILL", it.hook("after-promote") and it.sql("app") == "f" and
-                 all(one.poll() is None for one in busy))
+        it.check_output("short queries on a running server cause no KILL", it.hook("after-promote") and it.sql("app") == "f" and
+                        all(one.poll() is None for one in busy))
 
 
 def shared_file(pair: Pair) -> None:
@@ -196,8 +197,8 @@ def shared_file(pair: Pair) -> None:
             endings.add(path.read_text().rstrip()[-16:])
         it.home.chmod(0o700)
         check("a file that is edited in place always has its entry", endings == {" dbname=postgres"}, endings)
-        it.check("that file has the new entry, and no padding", moves.result() and it.sql("app") == "f" and
-                 path.read_text().endswith("port=%d dbname=postgres\n" % pair.ports["n1"]))
+        it.check_output("that file has the new entry, and no padding", moves.result() and it.sql("app") == "f" and
+                        path.read_text().endswith("port=%d dbname=postgres\n" % pair.ports["n1"]))
 
 
 def slow_ssh(pair: Pair) -> None:
@@ -214,32 +215,32 @@ def slow_ssh(pair: Pair) -> None:
     with pooler(pair, settings="listen_addr = 127.0.0.1,127.0.0.2") as it, pooler(pair) as near, ThreadPoolExecutor() as pool:
         settings = "poolers = 127.0.0.2:%d%%s\ndatabases = app\nfile = ~/databases.ini\n" % it.port
         it.put("hook.conf", settings % "")
-        it.check("a slow ssh succeeds before the stop", hook("before-stop", "n2", 5.1) and is_paused(it))
-        it.check("a slow ssh succeeds after the promotion", hook("after-promote", "n1", 5.1) and it.sql("app") == "f")
-        it.check("so does one for which the clients no longer wait", hook("after-promote", "n2", 7.1) and it.sql("app") == "t")
+        it.check_output("a slow ssh succeeds before the stop", hook("before-stop", "n2", 5.1) and is_paused(it))
+        it.check_output("a slow ssh succeeds after the promotion", hook("after-promote", "n1", 5.1) and it.sql("app") == "f")
+        it.check_output("so does one for which the clients no longer wait", hook("after-promote", "n2", 7.1) and it.sql("app") == "t")
         for event, primary in (("after-promote", "n1"), ("after-stop", "n1"), ("after-stop", "")):
-            it.check("%s %s resumes the clients although ssh hangs" % (event, primary), hook("before-stop", "n2", 0) and
-                     is_paused(it) and not hook(event, primary, 30) and it.sql("app") == "t")
+            it.check_output("%s %s resumes the clients although ssh hangs" % (event, primary), hook("before-stop", "n2", 0) and
+                            is_paused(it) and not hook(event, primary, 30) and it.sql("app") == "t")
         (near.home / "databases.ini").unlink()
         (near.home / "databases.ini").symlink_to(it.home / "databases.ini")
         it.put("hook.conf", settings % (" 127.0.0.1:%d" % near.port))
         stop = pool.submit(hook, "before-stop", "n2", 30)
         time.sleep(5.5)
-        it.check("nobody is paused while the hook waits for ssh", not is_paused(near))
-        it.check("then only the pooler that is ready is paused", not stop.result() and is_paused(near) and not is_paused(it))
+        it.check_output("nobody is paused while the hook waits for ssh", not is_paused(near))
+        it.check_output("then only the pooler that is ready is paused", not stop.result() and is_paused(near) and not is_paused(it))
 
 
 def slow_clients(pair: Pair) -> None:
     with pooler(pair) as it, pooler(pair, settings="tcp_user_timeout = 3000\npool_mode = session") as control:
         readers = [one.client("app", "copy (select repeat('x', 1000) from generate_series(1, 50000)) to stdout") for one in (it, control)]
         query, session = (one.client("app", "select 1 from pg_sleep(%d)" % seconds) for one, seconds in ((it, 15), (control, 600)))
-        it.check("a slow query succeeds, also during a check", it.hook("check") and answer(query) == "1")
+        it.check_output("a slow query succeeds, also during a check", it.hook("check") and answer(query) == "1")
         rows = [answer(one).count("x" * 1000) for one in readers]
         check("a slow reader gets all rows, but not with tcp_user_timeout", rows[0] == 50000 > rows[1], rows)
-        control.check("the check names tcp_user_timeout, and a session that cannot be paused", not control.hook("check") and
-                      "tcp_user_timeout" in control.output and "cannot be paused" in control.output and session.poll() is None)
-        control.check("a pause that times out is resumed", not control.hook("before-stop") and control.hook("after-promote") and
-                      control.sql("app") == "f")
+        control.check_output("the check names tcp_user_timeout, and a session that cannot be paused", not control.hook("check") and
+                             "tcp_user_timeout" in control.output and "cannot be paused" in control.output and session.poll() is None)
+        control.check_output("a pause that times out is resumed", not control.hook("before-stop") and control.hook("after-promote") and
+                             control.sql("app") == "f")
 
 
 if __name__ == "__main__":

@@ -14,33 +14,31 @@ from labtest import PG_BIN, TOP, lab, main  # noqa: E402
 
 
 def take_over(it, report, name, with_module=3):
-    def check(what, ok, why=""):
-        report.check("%s: %s" % (name, what), ok, why)
-
+    report = report.about(name)
     for node in NODES[1:]:
         it.on(node, "rm", "/etc/vouch/pgsql.conf")
     it.run("workload", "start", "--rate", "3")
     done = fed(it, "n2", "setup", "--yes")
-    check("setup is refused on a standby", done.returncode == 1 and "Nothing was changed" in done.stderr, done.stderr)
+    report.check("setup is refused on a standby", done.returncode == 1 and "Nothing was changed" in done.stderr, done.stderr)
     started = it.sql("n1", "select pg_postmaster_start_time()")
     word = scripted(it, "n1", "setup")["word"]
-    check("setup leaves the primary and its standbys running",
-          it.sql("n1", "select pg_postmaster_start_time()") == started and it.streaming("n1") == 2)
-    check("the role that the standbys use is left alone", it.sql("n1", "select rolpassword from pg_authid where rolname = 'vouch'") == "")
+    report.check("setup leaves the primary and its standbys running",
+                 it.sql("n1", "select pg_postmaster_start_time()") == started and it.streaming("n1") == 2)
+    report.check("the role that the standbys use is left alone", it.sql("n1", "select rolpassword from pg_authid where rolname = 'vouch'") == "")
     answers = [join(it, node, word) for node in NODES[1:]]
-    check("no standby is copied", not any("copy" in answer["steps"] for answer in answers), answers)
-    check("the same primary goes on, and its loss would be survived", it.promoted() == "n1" and survives(it), answers)
+    report.check("no standby is copied", not any("copy" in answer["steps"] for answer in answers), answers)
+    report.check("the same primary goes on, and its loss would be survived", it.promoted() == "n1" and survives(it), answers)
     said = it.on("n1", "sh", "-c", "crm_mon -1; cibadmin --query --scope nodes").stdout
-    check("no failure is left, and no score of a former agent", "Failed" not in said and "master-" not in said, said)
+    report.check("no failure is left, and no score of a former agent", "Failed" not in said and "master-" not in said, said)
     said = fed(it, "n2", "doctor", "--proof").stdout
-    check("doctor finds no drift", "match those on n1" in said and "-drift" not in said and "pending-restart" not in said, said)
-    check("%d servers have the module" % with_module, said.count("the server module is active on") == with_module, said)
-    check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
+    report.check("doctor finds no drift", "match those on n1" in said and "-drift" not in said and "pending-restart" not in said, said)
+    report.check("%d servers have the module" % with_module, said.count("the server module is active on") == with_module, said)
+    report.check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1")
     it.run("workload", "stop")
     done = it.run("verify", check=False)
-    check("after the primary's loss nothing is missing, and two never took writes", done.returncode == 0, done.stdout + done.stderr)
+    report.check("after the primary's loss nothing is missing, and two never took writes", done.returncode == 0, done.stdout + done.stderr)
     return answers
 
 

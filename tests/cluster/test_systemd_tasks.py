@@ -16,7 +16,7 @@ def tasks(report):
             cluster.reboot("n3")
         with cluster.task("a switchover"):
             cluster.sh("n1", "vouch switchover n3 --yes")
-        cluster.check("the switchover moved the primary", cluster.primary() == "n3")
+        cluster.report.check("the switchover moved the primary", cluster.primary() == "n3")
         with cluster.task("a reboot of the primary"):
             cluster.reboot("n3")
         with cluster.task("vouch restart"):

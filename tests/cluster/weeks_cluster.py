@@ -10,6 +10,7 @@ import threading
 import time
 import typing
 
+from expectations import Expectations
 from weeks_judge import Moment, Seen, judge
 
 labtest: typing.Any = importlib.import_module("labtest")
@@ -56,7 +57,7 @@ class Records:
         return sorted((float(words[1]), words[2]) for words in self.lines("witness-") if words[3] == "yes")
 
 
-class Cluster:
+class Cluster(Expectations):
     def __init__(self, it: typing.Any) -> None:
         self.it = it
         self.inside = labtest.vouchlab.lab.Lab(it.name)
@@ -142,11 +143,6 @@ class Cluster:
         return typing.cast(str, self.it.on(node or self.named("primary"), "runuser", "-u", "postgres", "--", labtest.PG_BIN + "psql",
                                            "-XAtqd", database, "-v", "ON_ERROR_STOP=1", "-c", query,
                                            timeout=150).stdout.strip())
-
-    def expect(self, so: object, otherwise: str) -> bool:
-        if not so:
-            self.wrong.append(otherwise)
-        return bool(so)
 
     @staticmethod
     def until(test: typing.Callable[[], object], seconds: float) -> bool:

@@ -31,11 +31,11 @@ def restart(c: Cluster) -> None:
 
 
 def in_force(**settings: str) -> typing.Callable[[Cluster], None]:
-    def check(c: Cluster) -> None:
+    def action(c: Cluster) -> None:
         for node in c.members:
             for name, value in settings.items():
                 c.expect(c.sql("show " + name, node) == value, "%s is not %s on %s" % (name, value, node))
-    return check
+    return action
 
 
 def on_primary(**settings: str) -> typing.Callable[[Cluster], object]:

@@ -13,10 +13,10 @@ def device(text: str, net: str) -> str:
 
 
 def runs_with(*patterns: str) -> Action:
-    def check(c: Cluster) -> None:
+    def action(c: Cluster) -> None:
         votes(c, *patterns)
         accepts(c, "quorum", "two-node", "member", "fenc")
-    return check
+    return action
 
 
 TRIALS = [

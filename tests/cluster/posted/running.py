@@ -78,10 +78,10 @@ def holders(c: Cluster, ip: str) -> typing.List[str]:
 
 
 def at_primary(*ips: str) -> Action:
-    def check(c: Cluster) -> None:
+    def action(c: Cluster) -> None:
         for ip in ips or ("10.86.0.50",):
             c.expect(c.until(lambda: holders(c, ip) == [c.primary()], PATIENCE_S), "%s is not the primary's address" % ip)
-    return check
+    return action
 
 
 def votes(c: Cluster, *patterns: str) -> None:
