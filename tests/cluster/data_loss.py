@@ -40,7 +40,7 @@ def lose_primary(it: Lab) -> None:
 
 def back_up(it: Lab) -> None:
     it.sql("n1", "create table dear as select 1 as it")
-    it.on("n1", "install", "-d", "-o", "postgres", "-m", "700", COPY)
+    it.on("n1", "install", "-d", "-o", "postgres", "-g", "postgres", "-m", "700", COPY)
     it.on("n1", "runuser", "-u", "postgres", "--", PG_BIN + "pg_basebackup", "-D", COPY, "-c", "fast", timeout=300)
 
 

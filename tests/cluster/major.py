@@ -17,12 +17,16 @@ DROP, UPGRADE = (block.strip() for block in manual.commands("major-upgrade.md", 
 ACCEPT, BACK = (block.strip() for block in manual.commands("major-upgrade.md", "Accept or revert the upgrade"))
 
 
+class Unavailable(labtest.Failed):
+    """This machine cannot download the new version."""
+
+
 def stage(name: str = "stage-major", vouch: str = labtest.STAGE) -> str:
     """vouch, and the new version beside the one that the machine has."""
     done = subprocess.run([os.path.join(TOP, "tests", "cluster", "major_whole"), NEW], capture_output=True, text=True,
                           check=False, stdin=subprocess.DEVNULL)
     if done.returncode != 0:
-        raise labtest.Failed(done.stderr)
+        raise (Unavailable if done.returncode == 77 else labtest.Failed)(done.stderr)
     # The nodes of another test may have their own copy mounted.
     made = os.path.join(TOP, "build", "%s-%d" % (name, os.getpid()))
     atexit.register(shutil.rmtree, made, ignore_errors=True)

@@ -12,24 +12,10 @@ import xml.etree.ElementTree as ET
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from fence_agents import agent_install, device_change  # noqa: E402
 from labtest import lab, main  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-
-
-def agent_install(it, node):
-    """An agent of the operator's own, which is the lab's under another name; /usr is read-only there."""
-    it.on(node, "mkdir", "-p", "/run/own")
-    it.put(node, "/run/own/fence_own", b'#!/bin/sh\nexec /usr/sbin/fence_ipmilan "$@"\n', "755")
-    it.on(node, "mount", "-t", "overlay", "own", "-o", "ro,lowerdir=/run/own:/usr/sbin", "/usr/sbin")
-
-
-def device_change(it, on, node, agent, more=""):
-    """The device keeps its name, its node and its parameters."""
-    name = "fence-" + node
-    it.on(on, "cibadmin", "--modify", "--allow-create", "--scope", "resources", "--xml-text",
-          '<primitive id="%s" class="stonith" type="%s"><instance_attributes id="%s-attributes">%s</instance_attributes>'
-          '</primitive>' % (name, agent, name, more))
 
 
 def reasons(it, node):
