@@ -55,11 +55,3 @@ def stage(commit: str, is_optimized: bool = False) -> str:
             if done.returncode != 0:
                 raise Failed("release %s does not build: %s" % (commit, done.stderr))
     return made
-
-
-if __name__ == "__main__":  # tests/run builds the release for test_upgrade in idle time
-    if is_here(FIRST):
-        stage(FIRST)
-        print("ok releases: %s builds" % FIRST)
-    else:
-        print("skip releases: this clone lacks commit " + FIRST)

@@ -64,7 +64,8 @@ def build(maps: Path) -> None:
 
 def cluster(test: Path) -> None:
     with open(WORK / (test.stem + ".log"), "wb") as log:
-        done = subprocess.run(["timeout", "3600", test], cwd=TOP, env=dict(os.environ, VOUCH_STAGE=str(WORK / "stage")),
+        done = subprocess.run(["timeout", "3600", sys.executable, "-B", "-m", "pytest", test], cwd=TOP,
+                              env=dict(os.environ, VOUCH_STAGE=str(WORK / "stage")),
                               stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=False)
     print("# %s: exit code %d" % (test.stem, done.returncode), flush=True)
 

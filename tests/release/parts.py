@@ -2,6 +2,8 @@
 """The steps of the release check, in three independent parts. Each part must fit into 100 minutes on two cores."""
 from runner import Step
 
+PYTEST = "/usr/bin/python3 -B -m pytest"
+
 # Each test on real nodes, with the commands and the safety mechanisms for which it stands here. Long tests come first.
 # If cases follow the test's name, only those run here. Its other cases vary the same mechanism, and are in `tests/run long`.
 NODES = {
@@ -27,6 +29,8 @@ NODES = {
     "interrupted_promotion followed": "a candidate that is lost",
     "catch_up banned": "fetching missing WAL",
     "live_contradiction contradiction": "a false confirmation of a fencing",
+    "damaged_records": "vouch's records in the database, after a user has damaged them",
+    "adoption": "the adoption of running servers under load",
     "setup": "`setup` and `join`",
     "history": "`history`",
     "archive_gap gap": "the WAL archive after a promotion",
@@ -63,7 +67,8 @@ PLAIN_SERVERS = {"report_program": "`report`"}
 
 
 def on_nodes(tests: dict[str, str]) -> list[Step]:
-    return [Step("cluster/test_" + name, " ".join(["tests/cluster/test_%s.py" % name, *cases])) for name, *cases in map(str.split, tests)]
+    return [Step("cluster/test_" + name, " ".join([PYTEST, "tests/cluster/test_%s.py" % name, *("--case=" + case for case in cases)]))
+            for name, *cases in map(str.split, tests)]
 
 
 def campaign(name: str, arguments: str = "") -> Step:
