@@ -58,7 +58,7 @@ def test_unknown_fence_agent(cluster, report):
     cluster.run("power", "off", "n1")
     cluster.wait_for("a promotion is requested", lambda: cluster.attempts(["n2", "n3"]) > before)
     report.check("no standby is promoted", cluster.promoted() is None)
-    await_status(cluster, report, "n2", "power_fencing")
+    await_status(cluster, report, "n2", "its fence device is not known to cut the power")
     cluster.run("power", "on", "n1")
     cluster.run("wait", "promoted")
     device_change(cluster, "n2", "n1", "fence_ipmilan")

@@ -5,7 +5,7 @@ import pytest
 from playbooks import build, on_bare_machines
 
 
-def test_playbook(report):
+def test_installation(report):
     on_bare_machines(report, build)
     if not report.results:
         pytest.skip("this machine cannot boot nodes with systemd")

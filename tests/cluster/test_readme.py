@@ -12,7 +12,7 @@ CLAIMS = {
     "no failover is possible now": "test_failover.py::test_power_failure_and_rejoin",
     "it is promoted again automatically": "test_asynchronous.py::test_veto_until_the_primary_returns",
     "contrib/package-debian": "test_systemd.py",
-    "ansible-playbook": "test_installation.py::test_playbook",
+    "ansible-playbook": "test_installation.py::test_installation",
     "PostgreSQL 14 to 19": "test_versions.py::test_failover",
     "vouch join n1": "test_setup.py",
     "Pacemaker, power fencing": "test_failover.py::test_unknown_fence_agent",

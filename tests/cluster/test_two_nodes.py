@@ -33,6 +33,8 @@ def test_operator(cluster, report):
     with under_load(cluster, report):
         cluster.run("power", "off", "n2")
         two.fenced("n2")
+        # Until its WAL sender has timed out, the command would wait for n2, and would have to be repeated.
+        cluster.wait_for("n2 is disconnected", lambda: cluster.streaming("n1") == 0)
         report.check("commits block without the standby", not two.commits("n1"))
         await_status(cluster, report, "n1", "vouch contract set --k=0")
         succeeded(report, "the operator chooses asynchronous replication",
