@@ -136,7 +136,7 @@ class HAProxy(Program):
             self.loaded.release()
 
     def wait(self) -> None:
-        if not self.loaded.acquire(timeout=60):
+        if not self.loaded.acquire(timeout=PATIENCE_S):
             raise Failed("HAProxy has not loaded its configuration: %s" % self.lines[-5:])
 
     def reload(self) -> None:

@@ -7,7 +7,7 @@ import signal
 import time
 from typing import Callable, Iterator, Sequence
 
-from labtest import PG_BIN, STAGE, Failed
+from labtest import PATIENCE_S, PG_BIN, STAGE, Failed
 from local_members import Servers, servers
 from standbys import FUNCTIONS
 
@@ -20,7 +20,7 @@ def data(it: Servers, node: str = "n1") -> str:
 
 
 def until(what: str, test: Callable[[], object], details: Callable[[], str] = str) -> bool:
-    end = time.monotonic() + 120
+    end = time.monotonic() + PATIENCE_S
     while time.monotonic() < end:
         with contextlib.suppress(Failed):
             if test():

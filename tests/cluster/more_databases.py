@@ -142,7 +142,7 @@ class Writers:
     def write(self, database: Database, node: str) -> None:
         import psycopg2
         labtest.vouchlab.system.enter_netns(self.inside.switch)
-        end = time.monotonic() + 600
+        end = time.monotonic() + 2 * labtest.PATIENCE_S
         while database not in self.commits and time.monotonic() < end:
             try:
                 session = psycopg2.connect(host=self.inside.address(node), port=database.port, user="postgres", connect_timeout=5)
@@ -154,7 +154,7 @@ class Writers:
                 time.sleep(0.1)
 
     def all_await(self) -> None:
-        end = time.monotonic() + 300
+        end = time.monotonic() + labtest.PATIENCE_S
         while len(self.commits) < len(self.databases):
             if time.monotonic() > end:
                 raise labtest.Failed("no primary takes a commit: %s" % [one.name for one in self.databases if one not in self.commits])

@@ -13,6 +13,7 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import PG_BIN, lab, main  # noqa: E402
 from standbys import everybody_counts, rejoin  # noqa: E402
 
+CONFIRMATION_S = 15  # the test goes on if the subscriber has not confirmed its rows by then
 NODES = ("n1", "n2", "n3")
 SUBSCRIPTION = "subscription orders in database postgres"
 PROMISE = re.compile("take over without data loss|and no acknowledged commit is lost|No acknowledged commit is missing|no data loss")
@@ -102,7 +103,7 @@ def failover(it, first):
     it.sql(old, "set synchronous_commit = local; insert into marked values (2)")
     publisher(it, "insert into orders select generate_series(%d, %d)" % (first, first + 99))
     confirmed = "select confirmed_flush_lsn >= '%s' from pg_replication_slots" % publisher(it, "select pg_current_wal_lsn()")
-    end = time.monotonic() + 15
+    end = time.monotonic() + CONFIRMATION_S
     while time.monotonic() < end and publisher(it, confirmed) != "t":
         time.sleep(0.3)
     it.run("power", "off", old)

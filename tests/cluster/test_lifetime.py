@@ -19,8 +19,9 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fresh import ETC, MAJOR, NODES, PGDATA, databases_remove, fresh_lab, inside, set_up  # noqa: E402
-from labtest import CLEAN_ENV, PG_BIN, Failed, lab, main  # noqa: E402
+from labtest import CLEAN_ENV, PATIENCE_S, PG_BIN, Failed, lab, main  # noqa: E402
 
+CATCH_UP_S = 1200  # for a standby that has missed 600 timelines
 STATE = "/var/lib/vouch/pgsql"
 HOME = "/var/lib/postgresql"
 SECRET = "card-4711"
@@ -169,7 +170,7 @@ def crash_loop(it, nodes, count, signal, meanwhile):
         for node in nodes:
             it.on(node, "rm", "-f", HOME + "/retry", check=False)
         for client in clients:
-            client.wait(120)
+            client.wait(PATIENCE_S)
     return crashes(it, nodes)
 
 
@@ -301,7 +302,7 @@ def six_hundred(report):
         report.check("600: no table of the schema vouch has more than 130 rows", int(rows) <= 130, rows)
         it.on(node, "crm_standby", "--node", "n3", "--delete")
         # PostgreSQL waits two seconds at the end of each timeline. A signal ends that wait.
-        end = time.monotonic() + 1200
+        end = time.monotonic() + CATCH_UP_S
         while time.monotonic() < end and it.on("n3", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-XAtc",
                                                "select count(*) from kept", check=False).stdout.strip() != "101":
             it.on("n3", "sh", "-c", "for i in $(seq 50); do pkill -HUP -f '^postgres: .*startup'; sleep 0.1; done", check=False)

@@ -12,7 +12,7 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from labtest import lab, main  # noqa: E402
+from labtest import PATIENCE_S, lab, main  # noqa: E402
 from vouchlab import daemons, nodes  # noqa: E402
 from vouchlab.lab import Lab  # noqa: E402
 from vouchlab.system import enter_netns  # noqa: E402
@@ -78,7 +78,7 @@ def is_stopped(pid):
 def faulty_daemon(report, it, inside, daemon):
     pid, request = daemons.find(inside, "n2", daemon), REQUESTS[daemon].split()
     it.run("daemon", "slow", "n2", daemon)
-    changes, was_stopped, end = 0, True, time.monotonic() + 60
+    changes, was_stopped, end = 0, True, time.monotonic() + PATIENCE_S
     while changes < 4 and time.monotonic() < end:
         if is_stopped(pid) != was_stopped:
             changes, was_stopped = changes + 1, not was_stopped
@@ -92,7 +92,7 @@ def faulty_daemon(report, it, inside, daemon):
         time.sleep(1.5)
         report.check("a stopped %s does not answer" % daemon, is_stopped(pid) and client.poll() is None)
         it.run("heal")
-        report.check("%s answers after heal" % daemon, client.wait(60) == 0)
+        report.check("%s answers after heal" % daemon, client.wait(PATIENCE_S) == 0)
 
 
 def packet_faults(report, it, inside):

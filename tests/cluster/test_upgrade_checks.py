@@ -17,7 +17,7 @@ from typing import Callable, Iterator
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / folder) for folder in ("cluster", "unit")]
 import ports  # noqa: E402
-from labtest import TOP, Failed, Report, main  # noqa: E402
+from labtest import PATIENCE_S, TOP, Failed, Report, main  # noqa: E402
 from majors import BUILD, programs  # noqa: E402
 
 DRIVER = "tests/cluster/upgrade_try"
@@ -32,7 +32,7 @@ def run(*command: object, check: bool = True) -> str:
 
 
 def wait_for(what: str, test: Callable[[], object]) -> None:
-    end = time.monotonic() + 180
+    end = time.monotonic() + PATIENCE_S
     while not test():
         if time.monotonic() > end:
             raise Failed("timed out: " + what)
