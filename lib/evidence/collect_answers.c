@@ -367,9 +367,9 @@ static void ask_again(struct vouch_collection *collection, enum round round)
 	}
 }
 
-/* After the first round those who may hold authority are asked again: their
- * answer may be what excludes them. Only then, with exclusion behind, vouch
- * reads the positions that count, and the candidate's own last. */
+/* After the first round, each possible primary is probed again, because its
+ * response may prove its exclusion. The WAL positions that count are read only
+ * after that, and the candidate's position is read last. */
 void vouch__collect_answers(struct vouch_collection *collection,
 			    struct vouch_notes_told *attributes)
 {

@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include <cmocka.h>
+#include <sys/mman.h>
 #include <ftw.h>
 #include <pwd.h>
 
@@ -29,7 +30,11 @@
 	type __wrap_##name
 #define SEGMENT "000000010000000000000001"
 
-enum { FACT_SIZE = NAME_MAX + 64, SEGMENT_SIZE = 1 << 24, DURABLE_SIZE = 1 << 16 };
+enum {
+	FACT_SIZE = NAME_MAX + 64,
+	SEGMENT_SIZE = 1 << 24,
+	DURABLE_SIZE = 1 << 16
+};
 
 static char top[] = "/tmp/vouch-durable-XXXXXX";
 static struct vouch_config config;
