@@ -343,7 +343,7 @@ def main() -> int:
                 print("#", node, it.vouch(node, "monitor"), (it.wal(node).parent / "vouch.archive").read_text(),
                       sorted(path.name for path in it.wal(node).glob("**/*.*")))
             raise
-    return two_servers.failed > 0
+    return two_servers.exit_code()
 
 
 if __name__ == "__main__":

@@ -23,13 +23,6 @@ OWNER = pwd.getpwnam("postgres") if os.geteuid() == 0 else pwd.getpwuid(os.geteu
 AS_OWNER: dict[str, Any] = {"user": OWNER.pw_uid, "group": OWNER.pw_gid, "extra_groups": []} if os.geteuid() == 0 else {}
 
 
-def __getattr__(name: str) -> int:
-    """Provides `failed`, which tests/cluster/test_archive_backlog.py reads."""
-    if name != "failed":
-        raise AttributeError(name)
-    return script.failed
-
-
 def programs() -> str | None:
     """The newest PostgreSQL's."""
     found = shutil.which("pg_config")
