@@ -91,6 +91,7 @@ def at_terminal(it: Lab, node: str, command: str, word: str = "") -> typing.Tupl
                     os.write(ours, typed[-1].encode() + b"\n")
             program.kill()
     os.close(ours)
+    commands_run.record(command.split(), program.returncode)
     if program.returncode != 0:
         raise Failed("on %s: %s: exit %d: %s" % (node, command, program.returncode, shown[-1500:]))
     return shown, typed
