@@ -12,7 +12,7 @@
 #include <sys/xattr.h>
 
 #include "common/descriptor.h"
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 #include "common/privilege.h"
 
 /* --- short files ---------------------------------------------------------- */
@@ -207,12 +207,12 @@ void vouch__whole_owner_keep(uid_t writer, const char *path)
 	struct stat old, made;
 	VOUCH_OWNED_FD(fd) = -1;
 
-	/* Without root, the file keeps its writer as its owner. */
 	if (paths_find(path, real, parent, new) && lstat(real, &old) == 0 &&
 	    (fd = open(new, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)) >=
 		    0 &&
 	    fstat(fd, &made) == 0 && S_ISREG(made.st_mode) &&
 	    made.st_uid == writer && made.st_nlink == 1)
+		/* Without root, the file keeps its writer as its owner. */
 		(void)!vouch__privilege_as_root(
 			owner_set,
 			(int[]){ fd, (int)old.st_uid, (int)old.st_gid },

@@ -4,7 +4,7 @@
 #include <qb/qblog.h>
 
 #include "common/libraries/libraries.h"
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 
 /* The system log belongs to the whole process. */
 static _Atomic(vouch_log_opener *) opens;

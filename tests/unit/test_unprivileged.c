@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 
 #include "common/file_system.h"
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 #include "common/privilege.h"
 #include "common/program.h"
 #include "engines/engine_admin.h"

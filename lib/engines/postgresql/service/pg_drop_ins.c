@@ -6,7 +6,7 @@
 
 #include "common/file_system.h"
 #include "common/log_line.h"
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 #include "common/privilege.h"
 #include "engines/postgresql/service/service.h"
 #include "engines/postgresql/service/systemd.h"

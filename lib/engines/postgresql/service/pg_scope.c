@@ -16,7 +16,7 @@
 
 #include "common/file_system.h"
 #include "common/log_line.h"
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 #include "common/privilege.h"
 #include "common/program.h"
 #include "engines/postgresql/server/process.h"

@@ -3,7 +3,7 @@
  * that it does not depend on the D-Bus daemon. */
 #include "engines/postgresql/service/systemd.h"
 
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 #include "common/privilege.h"
 
 #define SYSTEMD "org.freedesktop.systemd1"

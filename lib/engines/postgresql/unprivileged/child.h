@@ -3,7 +3,7 @@
 #ifndef VOUCH_ENGINES_POSTGRESQL_UNPRIVILEGED_CHILD_H
 #define VOUCH_ENGINES_POSTGRESQL_UNPRIVILEGED_CHILD_H
 
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 
 /* These arguments have fixed places. The others follow in their order. */
 enum {

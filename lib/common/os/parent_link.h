@@ -4,8 +4,8 @@
  * This header lists all that such a child can request. The parent checks each
  * request (engines/postgresql/unprivileged/requests.c).
  */
-#ifndef VOUCH_COMMON_PARENT_LINK_H
-#define VOUCH_COMMON_PARENT_LINK_H
+#ifndef VOUCH_COMMON_OS_PARENT_LINK_H
+#define VOUCH_COMMON_OS_PARENT_LINK_H
 
 #include <sys/uio.h>
 

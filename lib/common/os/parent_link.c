@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "common/parent_link.h"
+#include "common/os/parent_link.h"
 
 #include <poll.h>
 #include <sys/socket.h>
