@@ -239,7 +239,8 @@ static void a_killed_parser_has_no_result(void)
 	struct vouch_local local = { .state = VOUCH_RUN_STOPPED };
 
 	begin();
-	shared->kills = 1;
+	shared->kills = INT_MAX;
+	soon = vouch__deadline_in(100);
 	assert_int_equal(engine->local_observe(&config, soon, &local, &failure),
 			 VOUCH_E_TIMEOUT);
 	assert_int_equal(local.state, VOUCH_RUN_UNKNOWN);
@@ -253,6 +254,7 @@ static void only_a_monitor_or_a_stop_does_without_a_fork(void)
 
 	begin();
 	cannot_fork = 1;
+	soon = vouch__deadline_in(100);
 	assert_int_equal(engine->local_observe(&config, soon, &local, &failure),
 			 VOUCH_E_TIMEOUT);
 	/* An unchecked directory counts as missing. */
@@ -264,15 +266,20 @@ static void only_a_monitor_or_a_stop_does_without_a_fork(void)
 	assert_false(local.timeline);
 }
 
-static void a_stop_is_repeated_once(void)
+static void a_stop_or_a_monitor_is_repeated_until_its_deadline(void)
 {
 	struct vouch_clean_end end;
+	struct vouch_local local;
 
 	begin();
-	shared->kills = 1;
+	shared->kills = 3;
+	assert_int_equal(engine->local_observe(&config, soon, &local, &failure),
+			 VOUCH_E_BUSY);
+	shared->kills = 3;
 	assert_int_equal(engine->stop(&config, soon, &end, &failure), VOUCH_OK);
 	assert_int_equal(end.clean, VOUCH_YES);
-	shared->kills = 2;
+	shared->kills = INT_MAX;
+	soon = vouch__deadline_in(100);
 	assert_int_equal(engine->stop(&config, soon, &end, &failure),
 			 VOUCH_E_TIMEOUT);
 	assert_int_equal(end.clean, VOUCH_UNKNOWN);
@@ -376,7 +383,7 @@ static void wait_for_ever(void)
 		(void)pause();
 }
 
-static void a_child_ends_with_its_parent(void)
+static void a_suspended_child_ends_with_its_parent(void)
 {
 	pid_t caller;
 
@@ -386,6 +393,7 @@ static void a_child_ends_with_its_parent(void)
 	while (shared->process == 0)
 		vouch__pause(1);
 	assert_false(vouch__program_has_ended(shared->process));
+	assert_int_equal(kill(shared->process, SIGSTOP), 0);
 	kill_and_await(caller);
 	while (!vouch__program_has_ended(shared->process))
 		vouch__pause(1);
@@ -508,12 +516,12 @@ int main(void)
 		TEST(a_parser_cannot_regain_root),
 		TEST(a_killed_parser_has_no_result),
 		TEST(only_a_monitor_or_a_stop_does_without_a_fork),
-		TEST(a_stop_is_repeated_once),
+		TEST(a_stop_or_a_monitor_is_repeated_until_its_deadline),
 		TEST(an_inventory_arrives_whole_or_is_marked),
 		TEST(a_long_history_arrives_whole_or_not_at_all),
 		TEST(the_pool_keeps_one_child_for_each_server),
 		TEST(a_child_outlives_its_thread),
-		TEST(a_child_ends_with_its_parent),
+		TEST(a_suspended_child_ends_with_its_parent),
 		TEST(no_promotion_follows_a_lost_claim),
 		TEST(root_changes_only_a_process_of_the_user),
 		TEST(root_gives_away_only_a_new_file_of_the_user),

@@ -21,7 +21,8 @@
 #include "engines/engine.h"
 
 /* A function keeps its own deadline, and may then save its work. */
-enum { GRACE_MS = 60000, EXIT_MS = 1000, LINK = STDERR_FILENO + 1 };
+enum { GRACE_MS = 60000, EXIT_MS = 1000, REPEAT_MS = 20 };
+enum { LINK = STDERR_FILENO + 1 };
 
 struct vouch_child {
 	pid_t parent, process;
@@ -133,9 +134,10 @@ static int call_serve(void)
 }
 
 /* The child keeps no terminal, and no descriptor but its link and its stream.
- * The lowered thread already has the user's groups. */
+ * The lowered thread already has the user's groups. Only SIGKILL also ends a
+ * suspended child, so the children of the main thread get that signal. */
 static _Noreturn void child_main(struct vouch_child_call *call, int link,
-				 pid_t caller)
+				 pid_t caller, int end_signal)
 {
 	const struct vouch_config *config =
 		call->arguments[VOUCH_CALL_CONFIG].pointer;
@@ -160,7 +162,7 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 	    setresuid(config->uid, config->uid, config->uid) != 0 ||
 	    signal(SIGUSR2, parent_check) == SIG_ERR ||
 	    prctl(PR_SET_NAME, "vouch-engine") != 0 ||
-	    prctl(PR_SET_PDEATHSIG, SIGUSR2) != 0 || getppid() != parent)
+	    prctl(PR_SET_PDEATHSIG, end_signal) != 0 || getppid() != parent)
 		_exit(1);
 	if (call_answer(call))
 		while (call_serve())
@@ -175,6 +177,7 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 static struct vouch_child *child_start(struct vouch_child_call *call, uid_t uid)
 {
 	struct vouch_child *child = malloc(sizeof(*child));
+	const int end_signal = gettid() == getpid() ? SIGKILL : SIGUSR2;
 	int ends[2];
 
 	if (call->has_stream)
@@ -186,7 +189,7 @@ static struct vouch_child *child_start(struct vouch_child_call *call, uid_t uid)
 	}
 	*child = (struct vouch_child){ getpid(), 0, uid, ends[0] };
 	if ((child->process = fork()) == 0)
-		child_main(call, ends[1], child->parent);
+		child_main(call, ends[1], child->parent, end_signal);
 	(void)close(ends[1]);
 	if (child->process > 0)
 		return child;
@@ -284,7 +287,7 @@ static int is_needed(const struct vouch_config *config)
 	       vouch__privilege_was_root(NULL) == VOUCH_OK;
 }
 
-int vouch__child_run(struct vouch_child_call *call)
+static int call_try(struct vouch_child_call *call)
 {
 	const struct vouch_config *config =
 		call->arguments[VOUCH_CALL_CONFIG].pointer;
@@ -319,6 +322,16 @@ int vouch__child_run(struct vouch_child_call *call)
 	else
 		vouch__child_end(place ? atomic_exchange(place, child) : child);
 	return is_done;
+}
+
+int vouch__child_run(struct vouch_child_call *call)
+{
+	while (!call_try(call)) {
+		if (vouch__deadline_left_ms(call->repeats_until) <= 0)
+			return 0;
+		vouch__pause(REPEAT_MS);
+	}
+	return 1;
 }
 
 static void nothing_run(void *const *arguments, FILE *stream)

@@ -22,7 +22,7 @@ struct vouch_child_call {
 		size_t size;
 		int is_output;
 	} arguments[VOUCH_CALL_ARGUMENTS];
-	struct vouch_deadline deadline;
+	struct vouch_deadline deadline, repeats_until;
 	int is_local; /* the member is reached through the local socket */
 	/* An argument has pointers, which only a fork can pass on. */
 	int needs_fork;

@@ -23,8 +23,8 @@
 static void child_loss_report(struct vouch_error *error)
 {
 	(void)vouch__error_set(error, VOUCH_E_TIMEOUT,
-			       "vouch's process for PostgreSQL did not start, "
-			       "or was terminated");
+			       "the child process for PostgreSQL did not "
+			       "start, or was terminated");
 }
 
 /* Returns false if the call had no child. A lost child's stream is empty. */
