@@ -11,7 +11,7 @@ import vouchlab.lab
 FUNCTIONS = ("pg_ls_dir(text, boolean, boolean)", "pg_stat_file(text, boolean)", "pg_read_binary_file(text)",
              "pg_read_binary_file(text, bigint, bigint, boolean)")
 # This prefix makes a rejoin fail after it has removed the old files.
-SWAP_FAILS = ("strace", "-o/dev/null", "-P/var/lib/postgresql/vouch/vouch.draft", "-etrace=rename", "-einject=rename:error=EIO")
+SWAP_FAILS = ("strace", "-f", "-o/dev/null", "-P/var/lib/postgresql/vouch/vouch.draft", "-etrace=rename", "-einject=rename:error=EIO")
 
 
 def listed(it: Lab) -> list[str]:

@@ -19,6 +19,14 @@ from labtest import PG_BIN, main  # noqa: E402
 from policies import Pair  # noqa: E402
 
 
+def kill_at(it, call, number):
+    """Returns the prefix that kills a command before that call."""
+    library = it.path("n1") + ".kill_at.so"
+    if not os.path.exists(library):
+        subprocess.run(["gcc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("kill_at.c")], check=True)
+    return "env", "LD_PRELOAD=" + library, "KILL_AT=%s %d" % (call, number)
+
+
 def in_place(report):
     with diverged(3) as it:
         it.agent("n3", "stop")
@@ -45,7 +53,7 @@ def killed(report, count):
             for number in numbers:
                 for place in places:
                     subprocess.run(["sh", "-c", 'rm -r "$0" && cp -a "$0.saved" "$0"', place], check=True)
-                code, said = rejoin(it, before=("strace", "-o/dev/null", "-etrace=" + call, "-einject=%s:signal=KILL:when=%d" % (call, number)))
+                code, said = rejoin(it, before=kill_at(it, call, number))
                 if code == 0:
                     break
                 state = state_of(it)
@@ -68,7 +76,7 @@ def edited(report):
         for number in range(1, 20):
             for place in places:
                 subprocess.run(["sh", "-c", 'rm -r "$0" && cp -a "$0.saved" "$0"', place], check=True)
-            rejoin(it, before=("strace", "-o/dev/null", "-etrace=syncfs", "-einject=syncfs:signal=KILL:when=%d" % number))
+            rejoin(it, before=kill_at(it, "syncfs", number))
             if os.path.exists(it.path("n1") + ".state/rejoin"):
                 break
         with open(data(it) + "/pg_hba.conf", "a", encoding="utf-8") as out:
