@@ -36,7 +36,7 @@ class Difference(NamedTuple):
 def inventory_of(items: Iterable[Sequence[str]]) -> Inventory:
     """Debian's paths and cluster name contain the major version. The test checks that the upgrade's plan names the new ones."""
     def neutral(text: str) -> str:
-        return re.sub(r"\b\d\d([/-]main|(?:/lib)?/vouch\.so)\b", r"MAJOR\1", text)
+        return re.sub(r"\b\d\d([/-]main)\b", r"MAJOR\1", re.sub(r'/usr/lib/[^",]*/vouch\.so', "MODULE", text))
 
     inventory = {}
     for kind, key, name, value in items:
@@ -74,6 +74,8 @@ def is_named(plan: str, difference: Difference) -> bool:
     if difference.kind in ("file", "directory"):
         return any(names(line, difference.name) or names(line, difference.key) for line in plan.splitlines()
                    if re.search(r"\b(owner|mode|permissions)\b", line)) and difference.new not in (None, "missing")
+    if re.search(r"/ACL FUNCTION pg_(ls_dir|read_binary_file|stat_file)\(", difference.key):
+        return names(plan, "pg_rewind")
     if difference.kind in DISK_KINDS:
         # A mount on one node and a link on another may have the same name.
         return any(names(line, difference.name) for line in plan.splitlines() if difference.kind in line)

@@ -113,36 +113,43 @@ static enum vouch_error_code entry_admit(struct vouch_found *entry)
 					 (mode & S_IXUSR ? S_IXGRP : 0));
 }
 
-/* A base backup has the permissions of the primary's data directory. */
+/* A base backup has the permissions of the primary's data directory. If those
+ * admit the group, only the places and the slots that vouch made may not. */
 static enum vouch_error_code group_admit(const struct vouch_files *files)
 {
 	static const struct vouch_walk walk = { VOUCH_FOLLOW_TOP, entry_admit,
 						NULL, NULL };
 	VOUCH_LOCAL(struct vouch_pg_places, places);
+	struct stat seen;
+	int is_private;
+	VOUCH_TREE_PATH(version, files, files->config->pgdata, "PG_VERSION");
+	VOUCH_TREE_PATH(slots, files, files->config->pgdata, "pg_replslot");
 
+	if (stat(version, &seen) != 0)
+		return VOUCH_OK;
+	is_private = !(seen.st_mode & S_IRGRP);
 	VOUCH_TRY(vouch__pg_places_read(files->config, places, files->error));
-	for (uint32_t i = 0; i < places->count + 2; i++) {
-		const char *path = i < places->count	? places->spaces[i].here
-				   : i == places->count ? places->log
-							: files->config->pgdata;
+	for (uint32_t i = 0; i <= places->count; i++) {
+		const char *path = i < places->count ? places->spaces[i].here
+						     : places->log;
 
-		if (path[0] != '\0')
+		if (path[0] != '\0' && is_private)
 			VOUCH_TRY(vouch__tree_walk(files, path, &walk));
+		else if (stat(path, &seen) == 0 &&
+			 (seen.st_mode & 07777) == 0700)
+			VOUCH_TRY(vouch__tree_chmod(files, path, 0750));
 	}
-	return VOUCH_OK;
+	return vouch__tree_walk(
+		files, is_private ? files->config->pgdata : slots, &walk);
 }
 
 enum vouch_error_code vouch__pg_mode_restore(const struct vouch_files *files,
 					     const char *path,
 					     const char *ownership)
 {
-	struct stat seen;
-	VOUCH_TREE_PATH(version, files, files->config->pgdata, "PG_VERSION");
-
 	VOUCH_TRY(vouch__pg_ownership_set(files->config, path, ownership,
 					  files->error));
-	if ((vouch__pg_ownership_mode(ownership) & S_IRGRP) &&
-	    stat(version, &seen) == 0 && !(seen.st_mode & S_IRGRP))
+	if (vouch__pg_ownership_mode(ownership) & S_IRGRP)
 		return group_admit(files);
 	return VOUCH_OK;
 }
