@@ -19,7 +19,7 @@ TITLES = {"reported": "What others have reported", "posted": "Configurations as 
 HEAD = """# Trials
 
 What happens to the users of other systems, what people configure and what they run, each tried on real nodes under load. `trial.py` defines
-a trial. `trials_tables.py` writes this page from the trials. [Figures](../../contrib/doc/figures.md) has the results.
+a trial. `trials_tables.py` writes this page from the trials. [Test results](../../contrib/doc/developers/test-results.md) has the totals.
 
 The summaries are model-labelled. They rest on excerpts of each thread, not on all of it. Where an excerpt gave only the symptom, the trial has a
 cause that leads to it. Some sources are pull requests that describe the fault. A posted configuration has the habits of its source, and the
