@@ -101,6 +101,7 @@ void vouch__pg_catalogs_save(const struct vouch_config *config,
 	if (fd < 0)
 		return;
 	checksum = checksum_of(parts);
-	if (writev(fd, parts, PARTS) != size || rename(draft, path) != 0)
+	if (fchmod(fd, pgdata.st_mode & 0640) != 0 ||
+	    writev(fd, parts, PARTS) != size || rename(draft, path) != 0)
 		(void)unlink(draft);
 }
