@@ -55,6 +55,10 @@ def checks(report, it):
         refused(report, "major: n3 is not ready: " + words, typed(it, "n1", UPGRADE), words)
         it.on("n3", "umount", place % NEW)
     it.on("n3", "rmdir", "/var/lib/postgresql/" + NEW)
+    for node, place in (("n1", MAIN % OLD), ("n2", LOG)):
+        it.on(node, "chgrp", "root", place)
+        refused(report, "major: not while a directory on %s has root's group" % node, typed(it, "n1", UPGRADE), "the user's own group")
+        it.on(node, "chgrp", "postgres", place)
     report.check("major: no check has stopped the primary", it.sql("n1", "select pg_postmaster_start_time()") == since)
 
 

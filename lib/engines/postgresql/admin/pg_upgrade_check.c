@@ -516,6 +516,24 @@ static enum vouch_error_code readable_check(const struct vouch_upgrade_job *job,
 				job->to.system_user, output, job->to.node);
 }
 
+/* The new directory gets the old one's group, unless it inherits that group. */
+static enum vouch_error_code group_check(const struct vouch_upgrade_job *job,
+					 const char *inner,
+					 struct vouch_error *error)
+{
+	char path[ROOM];
+	struct stat seen;
+
+	VOUCH_TRY(VOUCH_BUILD(path, error, "%s%s", job->from.pgdata, inner));
+	if (stat(path, &seen) != 0 || (seen.st_mode & S_ISGID) ||
+	    seen.st_gid == getegid() || group_member(seen.st_gid))
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_STATE,
+				"user %s does not belong to the group of %s on "
+				"%s. Give that directory the user's own group",
+				job->to.system_user, path, job->to.node);
+}
+
 enum vouch_error_code
 vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 			     struct vouch_error *error)
@@ -536,6 +554,8 @@ vouch__pg_upgrade_node_check(const struct vouch_upgrade_job *job,
 	VOUCH_TRY(files_check(job, &library, job->needs.libraries, error));
 	VOUCH_TRY(amcheck_check(job, error));
 	VOUCH_TRY(readable_check(job, error));
+	VOUCH_TRY(group_check(job, "", error));
+	VOUCH_TRY(group_check(job, "/pg_wal", error));
 	VOUCH_TRY(tablespaces_check(job, &elsewhere_mb, error));
 	needed_mb = SPARE_MB +
 		    (needed_mb > elsewhere_mb ? needed_mb - elsewhere_mb : 0);
