@@ -403,7 +403,8 @@ vouch__collect_assertions(struct vouch_collection *collection,
 	struct vouch_evidence *evidence = collection->evidence;
 	uint64_t newest = vouch__collection_epoch(evidence, VOUCH_NO_NODE);
 
-	VOUCH_EACH (assertion, assertions, count) {
+	for (uint32_t i = 0; i < count; i++) {
+		const struct vouch_assertion_text *assertion = &assertions[i];
 		uint64_t own;
 
 		if (!vouch__config_member(collection->config, assertion->node))

@@ -131,7 +131,8 @@ static void progress_has_no_control_characters(void **state)
 	(void)state;
 	cli_channels_open(cli);
 	assert_int_equal(dup2(output, STDERR_FILENO), STDERR_FILENO);
-	cli->call.progress("a\302\233b\033c");
+	if (cli->call.progress)
+		cli->call.progress("a\302\233b\033c");
 	assert_int_equal(dup2(kept, STDERR_FILENO), STDERR_FILENO);
 	assert_true(pread(output, text, sizeof(text) - 1, 0) > 0);
 	assert_string_equal(text, "vouch: a.b.c\n");

@@ -246,7 +246,7 @@ static int call_await(struct vouch_child *child, struct vouch_child_call *call)
 	       transfer(child->link, POLLIN, &request, sizeof(request), end)) {
 		struct iovec reply[2] = { 0 };
 		size_t size;
-		VOUCH_OWNED_TEXT(bytes) = NULL;
+		void *bytes;
 
 		if (request.kind == VOUCH_CHILD_RETURN)
 			return arguments_transfer(call, child->link, POLLIN, 0,
@@ -258,6 +258,7 @@ static int call_await(struct vouch_child *child, struct vouch_child_call *call)
 		reply[0] = (struct iovec){ &size, sizeof(size) };
 		is_alive = vouch__link_transfer(child->link, POLLOUT, reply, 2,
 						end);
+		free(bytes);
 	}
 	return 0;
 }
