@@ -54,6 +54,7 @@ static void answers_read(const char *text)
 	(void)vouch__pg_method_parse(text);
 	(void)vouch__pg_phase_parse(text);
 	(void)vouch__pg_lsn_parse(text, &number);
+	(void)vouch__pg_bytes_parse(text, (uint8_t *)&number, sizeof(number));
 	(void)vouch__pg_number_parse(text, &number);
 	(void)vouch__pg_timeline_parse(text, &timeline);
 	(void)vouch__pg_names_match(text, text + strlen(text) / 2);

@@ -138,11 +138,6 @@ enum vouch_error_code vouch__archive_peer_list(const struct archiving *it,
 		it->files.error);
 }
 
-static int digit_value(char digit)
-{
-	return (digit <= '9' ? digit - '0' : digit - 'a' + 10) & 15;
-}
-
 static enum vouch_error_code chunk_fetch(const struct archiving *it,
 					 const struct archive_peer *peer,
 					 const struct wal_file *file,
@@ -151,7 +146,6 @@ static enum vouch_error_code chunk_fetch(const struct archiving *it,
 	VOUCH_LOCAL_ARRAY(uint8_t, chunk, CHUNK_BYTES);
 	struct vouch_error *error = it->files.error;
 	VOUCH_PG_RESULT(result);
-	const char *hex;
 	char sql[160];
 
 	VOUCH_TRY(VOUCH_BUILD(
@@ -163,13 +157,10 @@ static enum vouch_error_code chunk_fetch(const struct archiving *it,
 		vouch__deadline_within(it->files.deadline, CHUNK_MS), &result,
 		error));
 	if (PQntuples(result) != 1 ||
-	    PQgetlength(result, 0, 0) != 2 * CHUNK_BYTES)
+	    !vouch__pg_bytes_parse(PQgetvalue(result, 0, 0), chunk,
+				   CHUNK_BYTES))
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the file %s is too short", file->name);
-	hex = PQgetvalue(result, 0, 0);
-	for (size_t i = 0; i < CHUNK_BYTES; i++)
-		chunk[i] = (uint8_t)(digit_value(hex[2 * i]) << 4 |
-				     digit_value(hex[2 * i + 1]));
 	errno = ENOSPC; /* a short write sets none */
 	if (pwrite(fd, chunk, CHUNK_BYTES, offset) != CHUNK_BYTES)
 		return vouch__tree_fail(&it->files, "write", file->name);

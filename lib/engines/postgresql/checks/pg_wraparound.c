@@ -4,6 +4,7 @@
 
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/wal/wal.h"
 
 /* PostgreSQL stops three million IDs before the wraparound. */
 enum { STOP_AGE = INT32_MAX - 3000000 };
@@ -59,12 +60,8 @@ static int bytes_read(const PGresult *result, int row, int column, char *text,
 
 	if (length >= size)
 		return 0;
-	for (size_t i = 0; i < length; i++)
-		if (sscanf(hex + 2 * i, "%2hhx", (unsigned char *)&text[i]) !=
-		    1)
-			return 0;
 	text[length] = '\0';
-	return 1;
+	return vouch__pg_bytes_parse(hex, (uint8_t *)text, length);
 }
 
 static void row_read(const PGresult *result, int row,

@@ -8,6 +8,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/tree.h"
 #include "engines/postgresql/rejoin/rejoin.h"
+#include "engines/postgresql/wal/wal.h"
 
 /* Every WAL segment size is a multiple of a chunk. */
 enum { CHUNK_BYTES = 256 << 10, QUERY_MS = 60000, PAUSE_MS = 100 };
@@ -70,17 +71,11 @@ static enum vouch_error_code flush_await(struct fetch *it, uint64_t *flushed)
 				"the primary did not flush its WAL in time");
 }
 
-static int digit_value(char digit)
-{
-	return (digit <= '9' ? digit - '0' : digit - 'a' + 10) & 15;
-}
-
 static enum vouch_error_code chunk_read(struct fetch *it, const char *name,
 					uint32_t offset)
 {
 	struct vouch_error *error = it->files.error;
 	VOUCH_PG_RESULT(result);
-	const char *hex;
 	char sql[160];
 
 	VOUCH_TRY(VOUCH_BUILD(sql, error,
@@ -90,14 +85,12 @@ static enum vouch_error_code chunk_read(struct fetch *it, const char *name,
 	VOUCH_TRY(vouch__pg_select(it->connection, sql,
 				   vouch__deadline_in(QUERY_MS), &result,
 				   error));
-	hex = PQntuples(result) == 1 ? PQgetvalue(result, 0, 0) : "";
-	if (strlen(hex) != 2 * sizeof(it->chunk))
+	if (PQntuples(result) != 1 ||
+	    !vouch__pg_bytes_parse(PQgetvalue(result, 0, 0), it->chunk,
+				   sizeof(it->chunk)))
 		return vouch__error_set(error, VOUCH_E_MALFORMED,
 					"the primary's file %s is too short",
 					name);
-	for (size_t i = 0; i < sizeof(it->chunk); i++)
-		it->chunk[i] = (uint8_t)(digit_value(hex[2 * i]) << 4 |
-					 digit_value(hex[2 * i + 1]));
 	return VOUCH_OK;
 }
 

@@ -284,6 +284,17 @@ static int hex_digit(char c)
 	return -1;
 }
 
+int vouch__pg_bytes_parse(const char *hex, uint8_t *bytes, size_t size)
+{
+	for (size_t i = 0; i < size; i++, hex += 2) {
+		if (hex_digit(hex[0]) < 0 || hex_digit(hex[1]) < 0)
+			return 0;
+		bytes[i] =
+			(uint8_t)(hex_digit(hex[0]) << 4 | hex_digit(hex[1]));
+	}
+	return *hex == '\0';
+}
+
 /* One to eight hex digits; NULL when there is none or are more. */
 static const char *half_parse(const char *text, uint32_t *half)
 {

@@ -36,6 +36,8 @@ struct vouch_archive {
 
 /* "16/B374D848" */
 int vouch__pg_lsn_parse(const char *text, uint64_t *lsn);
+/* Returns false unless the text has exactly `size` bytes in hexadecimal. */
+int vouch__pg_bytes_parse(const char *hex, uint8_t *bytes, size_t size);
 /* decimal */
 int vouch__pg_number_parse(const char *text, uint64_t *number);
 /* decimal, 1 to 2^32 - 1 */
