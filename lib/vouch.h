@@ -6,7 +6,8 @@
  * the handle of a database is opaque, so that the library can grow without
  * breaking its users. All state is in the handle. Several threads may call the
  * library at once, each with a handle of its own. libvouch(3) describes the
- * options, the documents and the limits.
+ * options, the documents and the limits. A call by root starts child processes.
+ * If those cannot start, or are terminated repeatedly, the call may abort().
  *
  * The promise (P6-S1, P6-A1): vouch promotes a node only if it has every commit
  * acknowledged under the contract in force, and the former primary was stopped,

@@ -147,8 +147,8 @@ static enum vouch_error_code item_save(const struct vouch_config *config,
 					       VOUCH_FOLLOW_TOP) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(error,
-				   "could not save %s. Move it out of the data "
-				   "directory, and run the command again",
+				   "could not save %s. If that happens again, "
+				   "move it out of the data directory",
 				   paths->place);
 }
 

@@ -38,20 +38,41 @@ static int root_groups_set(void)
 	return groups_set(group, &group, 1);
 }
 
+/* A lookup costs a tenth of a monitor, so a short list serves for a second. */
+static _Thread_local struct {
+	struct vouch_deadline until;
+	uid_t uid;
+	gid_t gid, list[64];
+	int count;
+} known;
+
+int vouch__groups_fetch(const struct vouch_config *config)
+{
+	if (known.uid != config->uid || known.gid != config->gid ||
+	    vouch__deadline_left_ms(known.until) <= 0) {
+		known.count = VOUCH_COUNT(known.list);
+		known.count = getgrouplist(config->system_user, config->gid,
+					   known.list, &known.count);
+		known.uid = config->uid;
+		known.gid = config->gid;
+		known.until = vouch__deadline_in(1000);
+	}
+	return known.count >= 0;
+}
+
 static int database_groups_set(const struct vouch_config *config)
 {
-	int count = 32, is_set = 0, is_listed = 0;
+	int count = NGROUPS_MAX, is_set;
+	gid_t *groups;
 
-	/* A list that was too short has left the right length in `count`. */
-	for (int tries = 0; !is_listed && tries < 3; tries++) {
-		gid_t *groups = calloc((size_t)count, sizeof(*groups));
-
-		is_listed = groups && getgrouplist(config->system_user,
-						   config->gid, groups,
-						   &count) >= 0;
-		is_set = is_listed && groups_set(config->gid, groups, count);
-		free(groups);
-	}
+	if (vouch__groups_fetch(config))
+		return groups_set(config->gid, known.list, known.count);
+	groups = calloc(NGROUPS_MAX, sizeof(*groups));
+	is_set = groups &&
+		 getgrouplist(config->system_user, config->gid, groups,
+			      &count) >= 0 &&
+		 groups_set(config->gid, groups, count);
+	free(groups);
 	return is_set;
 }
 

@@ -55,4 +55,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__identity_restore(struct vouch_identity *identity,
 			struct vouch_error *error);
 
+/* Looks up the user's groups in advance. Returns false if they are too many. */
+int vouch__groups_fetch(const struct vouch_config *config);
+
 #endif

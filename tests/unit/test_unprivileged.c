@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 #include <fcntl.h>
+#include <grp.h>
 #include <pthread.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -23,6 +24,7 @@
 #include "tests/unit/root_fixture.h"
 
 WRAPPED(fork);
+WRAPPED(getgrouplist);
 WRAPPED(vouch__pg_service_apply);
 WRAPPED(vouch__pg_local_observe);
 WRAPPED(vouch__pg_probe);
@@ -39,7 +41,7 @@ enum { OTHER_DESCRIPTOR = 20, LONG_HISTORY = 100000 };
 static const struct vouch_engine *engine;
 static struct vouch_deadline soon;
 static struct vouch_error failure;
-static int cannot_fork;
+static int cannot_fork, group_count = 1, lookups;
 static pid_t served; /* the process to which root has applied the service */
 static char reported[VOUCH_TEXT_SIZE];
 static void (*in_child)(void);
@@ -53,6 +55,18 @@ pid_t __wrap_fork(void)
 {
 	errno = EAGAIN;
 	return cannot_fork ? -1 : __real_fork();
+}
+
+int __wrap_getgrouplist(const char *user, gid_t first, gid_t *list, int *count)
+{
+	const int room = *count;
+
+	(void)user;
+	lookups++;
+	*count = group_count;
+	for (int i = 0; i < room && i < group_count; i++)
+		list[i] = first + (gid_t)i;
+	return room < group_count ? -1 : group_count;
 }
 
 static void call_begin(void)
@@ -212,6 +226,29 @@ static void kill_and_await(pid_t process)
 			 0);
 }
 
+/* --- groups --- */
+
+static int groups_after_switch(void)
+{
+	assert_int_equal(vouch__privilege_raise(NULL), VOUCH_OK);
+	assert_int_equal(vouch__privilege_lower(&config, NULL), VOUCH_OK);
+	return getgroups(0, NULL);
+}
+
+static void the_user_gets_its_current_groups(void)
+{
+	begin();
+	for (int i = 0; i < 100; i++)
+		assert_int_equal(groups_after_switch(), 1);
+	assert_true(lookups < 100);
+	group_count = 3;
+	config.uid--;
+	assert_int_equal(groups_after_switch(), 3);
+	group_count = 2000;
+	while (groups_after_switch() != group_count)
+		vouch__pause(50);
+}
+
 /* --- results --- */
 
 static void a_parser_cannot_regain_root(void)
@@ -298,14 +335,55 @@ static void an_inventory_arrives_whole_or_is_marked(void)
 	assert_int_equal(slots.items[1].bytes, 7);
 	assert_true(slots.is_listed[VOUCH_ITEM_SLOT] &&
 		    !slots.is_out_of_memory);
-	for (int i = 0; i < 3; i++) {
-		in_child = i == 0 ? abort : NULL; /* gives an item no kind */
-		shared->kills = i == 1;
-		cannot_fork = i == 2;
-		vouch__inventory_free(&slots);
-		engine->admin->kept_slots_list(&config, &slots);
-		assert_true(!slots.is_listed[VOUCH_ITEM_SLOT] &&
-			    slots.is_out_of_memory);
+	in_child = abort; /* gives an item no kind */
+	vouch__inventory_free(&slots);
+	engine->admin->kept_slots_list(&config, &slots);
+	assert_true(!slots.is_listed[VOUCH_ITEM_SLOT] &&
+		    slots.is_out_of_memory);
+}
+
+static int lowest_free_descriptor(void)
+{
+	const int fd = dup(STDERR_FILENO);
+
+	assert_int_equal(close(fd), 0);
+	return fd;
+}
+
+static void a_call_without_an_error_code_is_repeated(void)
+{
+	VOUCH_INVENTORY(slots);
+	int unused;
+
+	begin();
+	unused = lowest_free_descriptor();
+	shared->kills = 5;
+	engine->admin->kept_slots_list(&config, &slots);
+	assert_int_equal(slots.count, 1);
+	assert_true(slots.is_listed[VOUCH_ITEM_SLOT]);
+	assert_int_equal(lowest_free_descriptor(), unused);
+}
+
+/* An unknown upstream server would switch off rule 850. */
+static void a_required_result_is_never_made_up(void)
+{
+	struct vouch_directory directory;
+	int status;
+
+	begin();
+	for (int i = 0; i < 2; i++) {
+		if (fork() == 0) {
+			cannot_fork = 1;
+			(void)signal(SIGABRT, SIG_DFL);
+			if (i == 0)
+				(void)engine->follows(&config, "n1");
+			else
+				(void)!engine->directory_observe(
+					&config, &directory, &failure);
+			_exit(0);
+		}
+		assert_true(wait(&status) > 0);
+		assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
 	}
 }
 
@@ -513,11 +591,14 @@ static void root_gives_away_only_a_new_file_of_the_user(void)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		TEST(the_user_gets_its_current_groups),
 		TEST(a_parser_cannot_regain_root),
 		TEST(a_killed_parser_has_no_result),
 		TEST(only_a_monitor_or_a_stop_does_without_a_fork),
 		TEST(a_stop_or_a_monitor_is_repeated_until_its_deadline),
 		TEST(an_inventory_arrives_whole_or_is_marked),
+		TEST(a_call_without_an_error_code_is_repeated),
+		TEST(a_required_result_is_never_made_up),
 		TEST(a_long_history_arrives_whole_or_not_at_all),
 		TEST(the_pool_keeps_one_child_for_each_server),
 		TEST(a_child_outlives_its_thread),

@@ -57,6 +57,8 @@ void vouch__pg_questions_end(void)
 	if (scopes == 0 || --scopes > 0 || !pool)
 		return;
 	parents_forget();
+	for (size_t i = 0; i < KEPT_MAX; i++)
+		(void)vouch__child_dismiss(pool->children[i]);
 	for (size_t i = 0; i < KEPT_MAX; i++) {
 		vouch__pg_close(&pool->connections[i]);
 		vouch__child_end(pool->children[i]);

@@ -16,6 +16,7 @@
 #include <sys/socket.h>
 
 #include "common/libraries/libraries.h"
+#include "common/log_line.h"
 #include "common/privilege.h"
 #include "common/program.h"
 #include "engines/engine.h"
@@ -23,6 +24,8 @@
 /* A function keeps its own deadline, and may then save its work. */
 enum { GRACE_MS = 60000, EXIT_MS = 1000, REPEAT_MS = 20 };
 enum { LINK = STDERR_FILENO + 1 };
+#define HEADER(object) ((struct iovec){ &(object), sizeof(object) })
+static const struct iovec receiving;
 
 struct vouch_child {
 	pid_t parent, process;
@@ -36,25 +39,20 @@ static _Thread_local int sessions;
 /* Only a child sets this, and that child has one thread. */
 static pid_t parent;
 
+/* A sender passes its header too, so that the receiver wakes up only once. */
 static int arguments_transfer(const struct vouch_child_call *call, int link,
-			      short direction, int has_inputs,
+			      struct iovec header, int has_inputs,
 			      struct vouch_deadline deadline)
 {
-	struct iovec parts[VOUCH_CALL_ARGUMENTS];
-	size_t count = 0;
+	struct iovec parts[VOUCH_CALL_ARGUMENTS + 1] = { header };
+	size_t count = 1;
 
 	VOUCH_EACH (one, call->arguments, VOUCH_CALL_ARGUMENTS)
 		if (one->pointer && (has_inputs || one->is_output))
 			parts[count++] =
 				(struct iovec){ one->pointer, one->size };
-	return vouch__link_transfer(link, direction, parts, count, deadline);
-}
-
-static int transfer(int link, short direction, void *bytes, size_t size,
-		    struct vouch_deadline deadline)
-{
-	return vouch__link_transfer(
-		link, direction, &(struct iovec){ bytes, size }, 1, deadline);
+	return vouch__link_transfer(link, header.iov_base ? POLLOUT : POLLIN,
+				    parts, count, deadline);
 }
 
 static int call_run(const struct vouch_child_call *call, FILE *stream)
@@ -98,9 +96,7 @@ static int call_answer(const struct vouch_child_call *call)
 			*report = i == 0 ? first_report : second_report;
 	}
 	return call_run(call, call->stream) &&
-	       transfer(LINK, POLLOUT, &done, sizeof(done),
-			vouch__deadline_in(GRACE_MS)) &&
-	       arguments_transfer(call, LINK, POLLOUT, 0,
+	       arguments_transfer(call, LINK, HEADER(done), 0,
 				  vouch__deadline_in(GRACE_MS));
 }
 
@@ -114,7 +110,7 @@ static int call_serve(void)
 	VOUCH_OWNED_TEXT(memory) = NULL;
 	size_t size = 0, member_at;
 
-	if (!transfer(LINK, POLLIN, &call, sizeof(call), never))
+	if (!vouch__link_transfer(LINK, POLLIN, &HEADER(call), 1, never))
 		return 0;
 	member_at = (uintptr_t)list[VOUCH_CALL_MEMBER].pointer -
 		    (uintptr_t)list[VOUCH_CALL_CONFIG].pointer;
@@ -129,7 +125,7 @@ static int call_serve(void)
 	if (member_at < list[VOUCH_CALL_CONFIG].size)
 		list[VOUCH_CALL_MEMBER].pointer =
 			(char *)list[VOUCH_CALL_CONFIG].pointer + member_at;
-	return arguments_transfer(&call, LINK, POLLIN, 1, never) &&
+	return arguments_transfer(&call, LINK, receiving, 1, never) &&
 	       call_answer(&call);
 }
 
@@ -164,7 +160,7 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 	    prctl(PR_SET_NAME, "vouch-engine") != 0 ||
 	    prctl(PR_SET_PDEATHSIG, end_signal) != 0 || getppid() != parent)
 		_exit(1);
-	if (call_answer(call))
+	if (!call->run || call_answer(call))
 		while (call_serve())
 			;
 	while (vouch__questions_pool())
@@ -180,6 +176,8 @@ static struct vouch_child *child_start(struct vouch_child_call *call, uid_t uid)
 	const int end_signal = gettid() == getpid() ? SIGKILL : SIGUSR2;
 	int ends[2];
 
+	if (call->has_stream && call->stream) /* that of a lost child */
+		(void)fclose(call->stream);
 	if (call->has_stream)
 		call->stream = fdopen(memfd_create("result", MFD_CLOEXEC), "r");
 	if (!child || (call->has_stream && !call->stream) ||
@@ -199,11 +197,18 @@ static struct vouch_child *child_start(struct vouch_child_call *call, uid_t uid)
 }
 
 /* Another fork may have the socket too, so close() alone would not end it. */
+int vouch__child_dismiss(const struct vouch_child *child)
+{
+	if (!child || child->link < 0 || child->parent != getpid())
+		return 0;
+	(void)shutdown(child->link, SHUT_RDWR);
+	return 1;
+}
+
 static void child_stop(struct vouch_child *child, int patience_ms)
 {
-	if (child->link < 0 || child->parent != getpid())
+	if (!vouch__child_dismiss(child))
 		return;
-	(void)shutdown(child->link, SHUT_RDWR);
 	(void)close(child->link);
 	(void)vouch__program_end(child->process,
 				 vouch__deadline_in(patience_ms));
@@ -212,8 +217,7 @@ static void child_stop(struct vouch_child *child, int patience_ms)
 
 void vouch__child_end(struct vouch_child *child)
 {
-	if (child)
-		child_stop(child, EXIT_MS);
+	child_stop(child, EXIT_MS);
 	free(child);
 }
 
@@ -231,8 +235,7 @@ static int call_send(struct vouch_child *child, struct vouch_child_call *call)
 	const struct vouch_deadline soon = vouch__deadline_in(GRACE_MS);
 
 	return child->parent == getpid() && child->link >= 0 &&
-	       transfer(child->link, POLLOUT, call, sizeof(*call), soon) &&
-	       arguments_transfer(call, child->link, POLLOUT, 1, soon);
+	       arguments_transfer(call, child->link, HEADER(*call), 1, soon);
 }
 
 static int call_await(struct vouch_child *child, struct vouch_child_call *call)
@@ -242,15 +245,15 @@ static int call_await(struct vouch_child *child, struct vouch_child_call *call)
 	struct vouch_child_request request;
 	int is_alive = 1;
 
-	while (is_alive &&
-	       transfer(child->link, POLLIN, &request, sizeof(request), end)) {
+	while (is_alive && vouch__link_transfer(child->link, POLLIN,
+						&HEADER(request), 1, end)) {
 		struct iovec reply[2] = { 0 };
 		size_t size;
 		void *bytes;
 
 		if (request.kind == VOUCH_CHILD_RETURN)
-			return arguments_transfer(call, child->link, POLLIN, 0,
-						  end);
+			return arguments_transfer(call, child->link, receiving,
+						  0, end);
 		request.text[sizeof(request.text) - 1] = '\0';
 		vouch__request_serve(call, &request, &reply[1]);
 		bytes = reply[1].iov_base;
@@ -263,13 +266,9 @@ static int call_await(struct vouch_child *child, struct vouch_child_call *call)
 	return 0;
 }
 
-static int call_fail(struct vouch_child *child, struct vouch_child_call *call)
+static int call_fail(struct vouch_child *child)
 {
-	if (child)
-		child_stop(child, 0);
-	VOUCH_EACH (one, call->arguments, VOUCH_CALL_ARGUMENTS)
-		if (one->pointer && one->is_output)
-			memset(one->pointer, 0, one->size);
+	child_stop(child, 0);
 	return 0;
 }
 
@@ -302,12 +301,14 @@ static int call_try(struct vouch_child_call *call)
 
 	if (holder && !needs_fork && (call->has_session || !member) &&
 	    call_send(holder, call))
-		return call_await(holder, call) || call_fail(holder, call);
+		return call_await(holder, call) || call_fail(holder);
 	/* No new child may continue a session that was lost (P6-A1). */
 	if (holder && call->has_session)
-		return call_fail(holder, call);
+		return call_fail(holder);
 	if (!is_needed(config))
 		return call_run(call, NULL);
+	if (geteuid() == 0) /* this process will need them too */
+		(void)vouch__groups_fetch(config);
 	place = needs_fork ? NULL : place_of(config, member);
 	child = place ? atomic_exchange(place, NULL) : NULL;
 	if (!child || child->uid != config->uid || !call_send(child, call)) {
@@ -317,7 +318,7 @@ static int call_try(struct vouch_child_call *call)
 	if (!child && !call->stream && config->may_drop_root &&
 	    vouch__privilege_drop(config, NULL) == VOUCH_OK)
 		return call_run(call, NULL);
-	is_done = (child && call_await(child, call)) || call_fail(child, call);
+	is_done = (child && call_await(child, call)) || call_fail(child);
 	if (call->has_session && sessions > 0)
 		holder = child;
 	else
@@ -325,32 +326,42 @@ static int call_try(struct vouch_child_call *call)
 	return is_done;
 }
 
+static int call_abandon(const struct vouch_child_call *call)
+{
+	if (call->required) {
+		vouch__log(LOG_ERR, "%s", call->required);
+		(void)fprintf(stderr, "vouch: %s\n", call->required);
+		abort();
+	}
+	VOUCH_EACH (one, call->arguments, VOUCH_CALL_ARGUMENTS)
+		if (one->pointer && one->is_output)
+			memset(one->pointer, 0, one->size);
+	return 0;
+}
+
 int vouch__child_run(struct vouch_child_call *call)
 {
-	while (!call_try(call)) {
-		if (vouch__deadline_left_ms(call->repeats_until) <= 0)
-			return 0;
-		vouch__pause(REPEAT_MS);
+	for (int lost = 0; !call_try(call); lost++) {
+		if (lost >= call->repeats ||
+		    vouch__deadline_left_ms(call->deadline) <= 0)
+			return call_abandon(call);
+		vouch__pause(REPEAT_MS << (lost < 5 ? lost : 5));
 	}
 	return 1;
 }
 
-static void nothing_run(void *const *arguments, FILE *stream)
-{
-	(void)arguments, (void)stream;
-}
-
+/* The child drops root while its parent goes on. */
 void vouch__child_prepare(const struct vouch_config *config,
 			  const struct vouch_member *member)
 {
-	struct vouch_child_call call = { .run = nothing_run };
+	struct vouch_child_call call = { 0 };
 	_Atomic(struct vouch_child *) *place = place_of(config, member);
 
-	if (!place || *place)
+	if (!place || *place || !is_needed(config))
 		return;
 	/* All children then have libpq. A query reports a failure. */
 	(void)vouch__library_function(VOUCH_LIBPQ, "PQfinish", NULL);
 	call.arguments[VOUCH_CALL_CONFIG].pointer = (void *)(uintptr_t)config;
-	call.arguments[VOUCH_CALL_MEMBER].pointer = (void *)(uintptr_t)member;
-	(void)vouch__child_run(&call);
+	vouch__child_end(
+		atomic_exchange(place, child_start(&call, config->uid)));
 }

@@ -22,7 +22,9 @@ struct vouch_child_call {
 		size_t size;
 		int is_output;
 	} arguments[VOUCH_CALL_ARGUMENTS];
-	struct vouch_deadline deadline, repeats_until;
+	struct vouch_deadline deadline;
+	int repeats;	      /* how often a lost call may be repeated */
+	const char *required; /* a message, if no result can stand for a loss */
 	int is_local; /* the member is reached through the local socket */
 	/* An argument has pointers, which only a fork can pass on. */
 	int needs_fork;
@@ -35,7 +37,8 @@ struct vouch_child_call {
 };
 
 /* Runs the call in a child if this process can regain root. Returns false, and
- * outputs of zeros, if the child did not start or was terminated. */
+ * outputs of zeros, if the child did not start or was terminated. The loss of a
+ * required call aborts this process instead (P6-F1). */
 int vouch__child_run(struct vouch_child_call *call);
 /* Is the engine's questions_prepare. */
 void vouch__child_prepare(const struct vouch_config *config,
@@ -44,6 +47,8 @@ void vouch__child_prepare(const struct vouch_config *config,
 void vouch__child_sessions_add(int count);
 
 struct vouch_child;
+/* Makes the child exit, and does not wait. Returns false if none is running. */
+int vouch__child_dismiss(const struct vouch_child *child);
 /* Accepts NULL. */
 void vouch__child_end(struct vouch_child *child);
 /* Returns the place of an idle child in this thread's pool, or NULL. */
