@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <fcntl.h>
 #include <poll.h>
-#include <signal.h>
+#include <sys/prctl.h>
 
 #include "common/program.h"
 #include "engines/postgresql/server/server.h"
@@ -43,6 +43,7 @@ static pid_t group_watch(pid_t tool, int *alive)
 {
 	int ends[2];
 	pid_t watcher;
+	sigset_t all;
 	char none;
 
 	*alive = -1;
@@ -52,13 +53,14 @@ static pid_t group_watch(pid_t tool, int *alive)
 	if (watcher == 0) {
 		close(ends[1]);
 		/* The pipes of other threads' tools must not stay open here. */
-		if (ends[0] > STDERR_FILENO + 1)
-			(void)close_range(STDERR_FILENO + 1,
-					  (unsigned int)ends[0] - 1, 0);
-		(void)close_range((unsigned int)ends[0] + 1, ~0U, 0);
+		(void)dup2(ends[0], STDIN_FILENO);
+		closefrom(STDERR_FILENO + 1);
 		(void)setsid();
-		vouch__signals_reset();
-		if (read(ends[0], &none, 1) == 0)
+		/* It must outlive a pkill that is meant for the caller. */
+		(void)prctl(PR_SET_NAME, "vouch-watcher");
+		(void)sigfillset(&all);
+		(void)sigprocmask(SIG_SETMASK, &all, NULL);
+		if (read(STDIN_FILENO, &none, 1) == 0)
 			(void)kill(-tool, SIGTERM);
 		_exit(0);
 	}
