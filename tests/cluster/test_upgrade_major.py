@@ -58,7 +58,9 @@ def checks(report, it):
     for node, place in (("n1", MAIN % OLD), ("n2", LOG)):
         it.on(node, "chgrp", "root", place)
         refused(report, "major: not while a directory on %s has root's group" % node, typed(it, "n1", UPGRADE), "the user's own group")
-        it.on(node, "chgrp", "postgres", place)
+        it.on(node, "chmod", "g+s", place)
+        refused(report, "major: nor if only that directory on %s is setgid" % node, typed(it, "n1", UPGRADE), "the user's own group")
+        it.on(node, "sh", "-ec", 'chmod g-s "$0"; chgrp postgres "$0"', place)
     report.check("major: no check has stopped the primary", it.sql("n1", "select pg_postmaster_start_time()") == since)
 
 

@@ -521,12 +521,15 @@ static enum vouch_error_code group_check(const struct vouch_upgrade_job *job,
 					 const char *inner,
 					 struct vouch_error *error)
 {
-	char path[ROOM];
-	struct stat seen;
+	char path[ROOM], parent[ROOM];
+	struct stat seen, above;
 
 	VOUCH_TRY(VOUCH_BUILD(path, error, "%s%s", job->from.pgdata, inner));
-	if (stat(path, &seen) != 0 || (seen.st_mode & S_ISGID) ||
-	    seen.st_gid == getegid() || group_member(seen.st_gid))
+	VOUCH_TRY(VOUCH_BUILD(parent, error, "%s/..", path));
+	if (stat(path, &seen) != 0 || seen.st_gid == getegid() ||
+	    group_member(seen.st_gid) ||
+	    (stat(parent, &above) == 0 && (above.st_mode & S_ISGID) &&
+	     above.st_gid == seen.st_gid))
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_STATE,
 				"user %s does not belong to the group of %s on "
