@@ -95,8 +95,6 @@ static int shows_one_primary(const char *document)
 void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 			   struct vouch_summary *advice)
 {
-	/* A veto and its cause take two sentences. */
-	enum { CAUSE = 2, ROOM = VOUCH_SUMMARY_SENTENCES - CAUSE };
 	VOUCH_LOCAL(struct look, snapshot);
 	const struct vouch_summary *status = &snapshot->summary;
 	uint32_t first;
@@ -112,9 +110,8 @@ void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 	advice->offer =
 		status->offer.count > 0 ? status->offer : snapshot->offer;
 	advice->command = status->command;
-	first = status->has_long_first_line ? CAUSE
-		: status->count > ROOM	    ? status->count - ROOM
-					    : 0;
+	/* A long first line has the veto and its cause, as the caller does. */
+	first = status->has_long_first_line ? 2 : 0;
 	while (first < status->count)
 		advice->sentences[advice->count++] = status->sentences[first++];
 }

@@ -12,7 +12,7 @@ static void sentence_fill(struct vouch_sentence *sentences, uint32_t *count,
 	struct vouch_sentence *sentence = &sentences[*count];
 	int length;
 
-	if (*count == room)
+	if (*count >= room)
 		return;
 	length = vsnprintf(sentence->text, sizeof(sentence->text), format,
 			   values);

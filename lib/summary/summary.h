@@ -54,7 +54,8 @@ struct vouch_loss_offer {
 struct vouch_summary {
 	char situation[48]; /* "refused-asynchronous": stable, for programs */
 	uint32_t count;
-	struct vouch_sentence sentences[VOUCH_SUMMARY_SENTENCES];
+	/* A veto and its cause may precede all sentences of the status. */
+	struct vouch_sentence sentences[VOUCH_SUMMARY_SENTENCES + 2];
 	/* The first two sentences are printed on one line. */
 	int has_long_first_line;
 	struct vouch_command command;

@@ -319,8 +319,7 @@ static void advice_replace(const struct vouch_summary *advice,
 		return;
 	summary->count = 2;
 	VOUCH_EACH (sentence, advice->sentences, advice->count)
-		vouch__summary_say(summary, sentence->from, "%s",
-				   sentence->text);
+		summary->sentences[summary->count++] = *sentence;
 	summary->command = advice->command;
 }
 
