@@ -411,7 +411,7 @@ struct vouch_lag vouch__lag_of(const struct vouch_probe *probes, uint32_t count,
 	return lag;
 }
 
-static struct json_object *bytes_json(int64_t bytes)
+struct json_object *vouch__bytes_json(int64_t bytes)
 {
 	return bytes < 0 ? NULL : json_object_new_int64(bytes);
 }
@@ -419,7 +419,9 @@ static struct json_object *bytes_json(int64_t bytes)
 void vouch__lag_put(struct json_object *json, const struct vouch_lag *lag,
 		    int64_t lag_bytes)
 {
-	field_json(json, "lag_bytes", bytes_json(lag_bytes));
-	field_json(json, "not_received_bytes", bytes_json(lag->not_received));
-	field_json(json, "not_replayed_bytes", bytes_json(lag->not_replayed));
+	field_json(json, "lag_bytes", vouch__bytes_json(lag_bytes));
+	field_json(json, "not_received_bytes",
+		   vouch__bytes_json(lag->not_received));
+	field_json(json, "not_replayed_bytes",
+		   vouch__bytes_json(lag->not_replayed));
 }

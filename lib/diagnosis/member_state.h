@@ -100,6 +100,8 @@ struct vouch_lag {
 struct vouch_lag vouch__lag_of(const struct vouch_probe *probes, uint32_t count,
 			       uint32_t member);
 
+/* A negative number of bytes is unknown, and becomes null. */
+struct json_object *vouch__bytes_json(int64_t bytes);
 /* Adds not_received_bytes and not_replayed_bytes, null where one is unknown;
  * and as lag_bytes the one of them that this document has always had there. */
 void vouch__lag_put(struct json_object *json, const struct vouch_lag *lag,

@@ -5,6 +5,7 @@
 
 #include "authority/site_handover.h"
 #include "common/json.h"
+#include "diagnosis/member_state.h"
 #include "kernel/proof/proof_site_order.h"
 #include "summary/phrases.h"
 
@@ -444,11 +445,6 @@ void site_table(const struct site_view *view, const uint8_t *parted,
 	}
 }
 
-static struct json_object *bytes_json(int64_t bytes)
-{
-	return bytes < 0 ? NULL : json_object_new_int64(bytes);
-}
-
 struct json_object *site_json(const struct site_view *view)
 {
 	struct json_object *json = json_object_new_object(),
@@ -457,7 +453,7 @@ struct json_object *site_json(const struct site_view *view)
 	field_text(json, "name", view->sites.own);
 	field_flag(json, "follows", site_follows(view));
 	field_text(json, "other", view->sites.other);
-	field_json(json, "lag_bytes", bytes_json(site_lag(view)));
+	field_json(json, "lag_bytes", vouch__bytes_json(site_lag(view)));
 	for (uint32_t i = 0; i < view->both.member_count; i++) {
 		const struct vouch_site_answer *answer = &view->answers[i];
 		const char *source = answer->notice.source;
@@ -472,7 +468,7 @@ struct json_object *site_json(const struct site_view *view)
 		field_flag(node, "streams", answer->notice.streams);
 		field_text(node, "source", source[0] ? source : NULL);
 		field_json(node, "not_received_bytes",
-			   bytes_json(site_behind(view, i)));
+			   vouch__bytes_json(site_behind(view, i)));
 		(void)json_object_array_add(nodes, node);
 	}
 	field_json(json, "nodes", nodes);
