@@ -23,13 +23,13 @@ enum { AGAIN_MS = 10000, AGAIN_TIMES = 10, AGAIN_MAX_MS = 600000 };
 /* A standby that goes first is promoted by then, or not at all. */
 enum { GIVES_WAY_MS = 20000 };
 
-/* An error of the server, a disk or a file may be gone at the next attempt.
- * Wrong parameters, damaged files and contradicting records stay. */
+/* A running rejoin, or an error of the server, a disk or a file, may be gone at
+ * the next attempt. Wrong parameters, damage and contradicting records stay. */
 static int is_fixable(enum vouch_error_code code)
 {
 	return code == VOUCH_E_ENGINE || code == VOUCH_E_IO ||
 	       code == VOUCH_E_NOT_FOUND || code == VOUCH_E_PERMISSION ||
-	       code == VOUCH_E_TIMEOUT;
+	       code == VOUCH_E_TIMEOUT || code == VOUCH_E_BUSY;
 }
 
 static void command_put(struct vouch_down *down, const char *before,

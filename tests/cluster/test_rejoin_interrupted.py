@@ -197,6 +197,26 @@ def in_place_cut(report):
         report.check("the policy re-clones the node from that primary", it.becomes(lambda: it.sql("n1", ROWS) == "100001" and three.commits(third)))
 
 
+def started_meanwhile(report):
+    """Pacemaker starts the resource during a base backup, as when a failed rejoin is repeated at once. Then that rejoin loses its child."""
+    with lab("is", "--frugal") as it:
+        it.on("n3", "crm_resource", "--ban", "--resource", "pgsql-clone", "--node", "n3")
+        it.wait_for("its server is stopped", lambda: stopped(it, "n3"))
+        it.sql("n1", "create table ledger as select generate_series(1, 100000) i")
+        throttle(it, "n1")
+        shell(it, "n3", "setsid vouch --yes rejoin --method=copy >/tmp/rejoin 2>&1 &")
+        it.wait_for("pg_basebackup streams WAL", lambda: it.on("n3", "pgrep", "-xc", "pg_basebackup").stdout.strip() == "2")
+        it.on("n3", "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n3")
+        it.run("wait", "idle")
+        shown = it.on("n1", "crm_mon", "-1", "--failcounts").stdout
+        report.check("a start during a rejoin does not fail, and starts no server", "fail-count=1000000" not in shown and stopped(it, "n3"), shown)
+        it.on("n3", "pkill", "-KILL", "-x", "vouch-engine")
+        report.check("no process of pg_basebackup outlives the rejoin's child",
+                     it.becomes(lambda: it.on("n3", "pgrep", "-x", "pg_basebackup", check=False).returncode == 1))
+        it.on("n1", "nft", "delete table inet slow")
+        report.check("the node streams again without an operator", it.becomes(lambda: it.streaming("n1") == 2 and it.sql("n3", ROWS) == "100000"))
+
+
 def underestimated(report):
     """Only the tablespace has grown on the primary."""
     with pair("iu") as two:
@@ -242,4 +262,4 @@ def no_room(report):
 if __name__ == "__main__":
     sys.exit(main({"primary-lost": primary_lost, "file-added": file_added, "tablespace-replaced": tablespace_replaced,
                    "swap-cut": swap_cut, "no-room": no_room, "third-copy": third_copy, "underestimated": underestimated,
-                   "in-place-cut": in_place_cut}))
+                   "in-place-cut": in_place_cut, "started-meanwhile": started_meanwhile}))
