@@ -145,7 +145,7 @@ static int lacks_positions(const struct vouch_evidence *evidence)
 	return 0;
 }
 
-static int is_temporary(const struct vouch_proof *proof, int guards)
+static int is_temporary(const struct vouch_proof *proof)
 {
 	return vouch__verdict_leads(&proof->verdict, VOUCH_NEXT_LOOK) ==
 		       VOUCH_LEADS_THERE ||
@@ -153,26 +153,29 @@ static int is_temporary(const struct vouch_proof *proof, int guards)
 		       VOUCH_LEADS_THERE ||
 	       veto_awaits_member(&proof->evidence) ||
 	       has_resumed(&proof->evidence) ||
-	       lacks_positions(&proof->evidence) ||
-	       (!guards && vouch__has_wal_source(proof));
+	       lacks_positions(&proof->evidence);
 }
 
 void step_veto_assess(struct agent_run *run)
 {
 	const struct vouch_proof *proof = run->attempt.proof;
-	const int guards = run->agent->guards;
-	struct vouch_refusal earlier;
-	int stays;
 
 	agent_veto_say(run->context, run->agent, &run->attempt);
-	/* A request does not go round after a second veto. Behind a guard the
-	 * wrapped agent sets the scores, so this node would be tried again. */
-	stays = guards || vouch__refusal_read(run->config, &earlier,
-					      VOUCH_IGNORED) == VOUCH_OK;
-	run->veto.steps = proof && is_temporary(proof, guards)
-				  ? VOUCH_NEXT_LOOK
-				  : VOUCH_NEXT_STAY;
-	veto_better_find(stays ? NULL : proof, run->veto.next);
+	run->veto.steps = proof && is_temporary(proof) ? VOUCH_NEXT_LOOK
+						       : VOUCH_NEXT_STAY;
+}
+
+/* A request does not go round after a second veto. */
+void step_remedy_find(struct agent_run *run)
+{
+	const struct vouch_proof *proof = run->attempt.proof;
+	struct vouch_refusal earlier;
+
+	if (vouch__refusal_read(run->config, &earlier, VOUCH_IGNORED) !=
+	    VOUCH_OK)
+		veto_better_find(proof, run->veto.next);
+	if (proof && vouch__has_wal_source(proof))
+		run->veto.steps = VOUCH_NEXT_LOOK;
 }
 
 void step_veto_record(struct agent_run *run)

@@ -63,6 +63,15 @@ enum ocf_exitcode agent_ends(enum agent_end reason)
 	return codes[reason];
 }
 
+const char *agent_what_follows(const struct agent_run *run)
+{
+	if (agent_is_unmanaged(run->agent))
+		return "Run: vouch stop && vouch start";
+	if (run->local.state == VOUCH_RUN_WRITABLE)
+		return "Pacemaker restarts it as a standby.";
+	return "It will be restarted.";
+}
+
 enum ocf_exitcode agent_goes_on(const struct agent *agent,
 				enum ocf_exitcode found)
 {

@@ -59,6 +59,9 @@ enum agent_end {
 
 /* Returns the exit code for that reason. A monitor has no other way to fail. */
 enum ocf_exitcode agent_ends(enum agent_end reason);
+/* Says who restarts the failed server: Pacemaker or the operator. */
+struct agent_run;
+const char *agent_what_follows(const struct agent_run *run);
 /* Returns the degraded code for `found`, so that Pacemaker shows the reason
  * until the problem is gone. Without a cluster manager it returns `found`. */
 enum ocf_exitcode agent_goes_on(const struct agent *agent,

@@ -34,9 +34,7 @@ void step_request_reject(struct agent_run *run)
 	run->agent->promotion->reject(run->context, &run->context_error);
 	/* A crashed primary may still have its score, and would then be
 	 * preferred to every eligible standby (P6-F3). */
-	if (run->has_records == VOUCH_YES && !run->agent->guards &&
-	    run->state != AGENT_PRIMARY)
-		vouch__score_withdraw(run->context, run->agent->deadline);
+	vouch__score_withdraw(run->context, run->agent->deadline);
 }
 
 void agent_promotion_begin(struct agent_run *run)

@@ -13,20 +13,11 @@
 
 enum { CHECK_MS = 4000 };
 
-/* Pacemaker or the operator recovers a primary that must not be one. */
-static const char *what_follows(const struct agent *agent)
-{
-	return agent_is_unmanaged(agent)
-		       ? "Run: vouch stop && vouch start"
-		       : "Pacemaker restarts it as a standby.";
-}
-
 /* Pacemaker has no score for a server that no agent started, and would demote
  * it for that. */
 static void primary_keep(struct agent_run *run)
 {
-	if (!run->agent->guards && run->action != AGENT_MONITOR &&
-	    agent_records_open(run))
+	if (run->action != AGENT_MONITOR && agent_records_open(run))
 		(void)vouch__score_resign(run->context, run->agent->deadline);
 	run->result = agent_goes_on(run->agent, PCMK_OCF_RUNNING_PROMOTED);
 }
@@ -39,15 +30,14 @@ static void primary_keep(struct agent_run *run)
 static int is_stranger(struct agent *agent)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
-	uint32_t i = 0;
 
 	if (agent->guards)
 		return 0;
 	agent_others_ask(agent, agent->deadline, probes);
-	while (i < agent->config.member_count &&
-	       (probes[i].condition != VOUCH_PRESENT || probes[i].epoch == 0))
-		i++;
-	return i < agent->config.member_count;
+	VOUCH_EACH (probe, probes, agent->config.member_count)
+		if (probe->condition == VOUCH_PRESENT && probe->epoch != 0)
+			return 1;
+	return 0;
 }
 
 /* Nobody was ever promoted in this database, so no second primary is known. */
@@ -62,8 +52,12 @@ void step_unadopted_report(struct agent_run *run)
 	agent_reason("this database has not been adopted, so vouch promotes no "
 		     "node. On this node, run: vouch adopt (P6-A3)");
 	run->result = PCMK_OCF_RUNNING_PROMOTED;
-	if (!run->agent->guards)
-		primary_keep(run);
+}
+
+void step_unadopted_keep(struct agent_run *run)
+{
+	step_unadopted_report(run);
+	primary_keep(run);
 }
 
 /* Returns true if the WAL shows a promotion since the agent started this
@@ -98,12 +92,10 @@ int fact_has_lost_records(const struct agent_run *run)
 
 static const char *other_member(const struct vouch_config *config)
 {
-	uint32_t i = 0;
-
-	while (i + 1 < config->member_count &&
-	       strcmp(config->members[i].name, config->node) == 0)
-		i++;
-	return config->members[i].name;
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (strcmp(member->name, config->node) != 0)
+			return member->name;
+	return config->node;
 }
 
 void step_lost_records_report(struct agent_run *run)
@@ -115,49 +107,45 @@ void step_lost_records_report(struct agent_run *run)
 	run->result = agent_goes_on(run->agent, PCMK_OCF_RUNNING_PROMOTED);
 }
 
-static enum ocf_exitcode authority_of_another(const struct agent *agent,
-					      const struct vouch_marker *marker,
-					      const struct vouch_local *local)
+void step_elsewhere_fail(struct agent_run *run)
 {
+	const struct vouch_marker *marker = &run->marker;
+	const struct vouch_local *local = &run->local;
+
 	if (marker->system_id != local->system_id)
 		agent_reason("this server accepts writes, but is not the "
 			     "database system that vouch promoted. %s (P6-A1)",
-			     what_follows(agent));
+			     agent_what_follows(run));
 	else if (!agent_marker_fits(marker, local))
 		agent_reason("this server accepts writes, but not on the "
 			     "timeline of its promotion. %s (%u instead of %u, "
 			     "P6-A1)",
-			     what_follows(agent), local->timeline,
+			     agent_what_follows(run), local->timeline,
 			     marker->timeline);
 	else
 		agent_reason("this server accepts writes, but was started "
 			     "outside the resource agent. %s (P6-A1)",
-			     what_follows(agent));
-	return agent_ends(AGENT_END_ELSEWHERE);
+			     agent_what_follows(run));
+	run->result = agent_ends(AGENT_END_ELSEWHERE);
 }
 
-static enum ocf_exitcode unpromoted_report(const struct agent_run *run)
+static void unpromoted_report(struct agent_run *run)
 {
 	const struct vouch_error *error = &run->marker_error;
 
-	if (error->code == VOUCH_OK)
-		return authority_of_another(run->agent, &run->marker,
-					    &run->local);
+	if (error->code == VOUCH_OK) {
+		step_elsewhere_fail(run);
+		return;
+	}
 	if (error->code == VOUCH_E_NOT_FOUND)
 		agent_reason("this server accepts writes, but vouch did not "
 			     "promote it. %s (P6-A3)",
-			     what_follows(run->agent));
+			     agent_what_follows(run));
 	else
 		agent_reason("this server accepts writes, but no record shows "
 			     "that vouch promoted it. %s (%s, P6-A3)",
-			     what_follows(run->agent), error->text);
-	return agent_ends(AGENT_END_UNPROMOTED);
-}
-
-void step_elsewhere_fail(struct agent_run *run)
-{
-	run->result =
-		authority_of_another(run->agent, &run->marker, &run->local);
+			     agent_what_follows(run), error->text);
+	run->result = agent_ends(AGENT_END_UNPROMOTED);
 }
 
 void step_unpromoted_fail(struct agent_run *run)
@@ -166,7 +154,7 @@ void step_unpromoted_fail(struct agent_run *run)
 		agent_unpromoted_disown(run->agent, run->context, &run->local);
 	else
 		agent_reason("%s", run->context_error.text);
-	run->result = unpromoted_report(run);
+	unpromoted_report(run);
 }
 
 /* --- with the marker --- */
@@ -185,7 +173,7 @@ void step_replaced_fail(struct agent_run *run)
 {
 	agent_reason("another node was promoted while this primary was "
 		     "suspended. %s (P6-A1)",
-		     what_follows(run->agent));
+		     agent_what_follows(run));
 	run->result = agent_ends(AGENT_END_REPLACED);
 }
 
@@ -201,7 +189,7 @@ void step_unverified_fail(struct agent_run *run)
 {
 	agent_reason("the promotion of this server was interrupted before it "
 		     "was verified. %s (epoch %" PRIu64 ", P6-F2)",
-		     what_follows(run->agent), run->marker.epoch);
+		     agent_what_follows(run), run->marker.epoch);
 	run->result = agent_ends(AGENT_END_CUT_OFF);
 }
 
@@ -271,21 +259,29 @@ void agent_primary_maintain(struct agent_run *run)
 	agent_crash_watch_keep(run);
 }
 
-/* A primary whose commits are blocked by synchronous replication is degraded.
- * Without a cluster manager the reason is only printed. */
+/* Without a cluster manager, the reason for blocked commits is only printed. */
+void step_unmanaged_report(struct agent_run *run)
+{
+	char text[VOUCH_TEXT_SIZE];
+
+	run->result = PCMK_OCF_RUNNING_PROMOTED;
+	if (vouch__waiting_text(run->config, &run->local, text))
+		agent_reason("%s", text);
+	step_mark_raise(run);
+}
+
+/* A primary is degraded while synchronous replication blocks its commits. */
 void step_primary_report(struct agent_run *run)
 {
 	char text[VOUCH_TEXT_SIZE];
-	const int waits = vouch__waiting_text(run->config, &run->local, text);
 
-	run->result = PCMK_OCF_RUNNING_PROMOTED;
-	if (waits)
+	if (vouch__waiting_text(run->config, &run->local, text)) {
 		agent_reason("%s", text);
-	if (waits && !agent_is_unmanaged(run->agent)) {
 		agent_shown_keep(run->agent, VOUCH_DEGRADED_COMMITS_BLOCK);
 		run->result = PCMK_OCF_DEGRADED_PROMOTED;
-	} else if (!agent_is_unmanaged(run->agent)) {
+	} else {
 		run->absent_causes |= VOUCH_DEGRADED_COMMITS_BLOCK;
+		run->result = PCMK_OCF_RUNNING_PROMOTED;
 	}
 	step_mark_raise(run);
 }

@@ -184,11 +184,8 @@ void step_incarnation_end(struct agent_run *run)
 		     "promotion. %s If it then does not stream from a primary, "
 		     "stop it. Then run: vouch rejoin (it is at %X/%X of "
 		     "timeline %u, and was at %X/%X of timeline %u, P6-S1)",
-		     !agent_is_unmanaged(run->agent)
-			     ? "It will be restarted."
-			     : "Run: vouch stop && vouch start",
-		     VOUCH_LSN(end), run->own.timeline, VOUCH_LSN(mark.lsn),
-		     mark.timeline);
+		     agent_what_follows(run), VOUCH_LSN(end), run->own.timeline,
+		     VOUCH_LSN(mark.lsn), mark.timeline);
 	/* After an error the mark stays, and the next start detects the loss.
 	 */
 	AGENT_WARN(vouch__incarnation_end(run->config, &warning));

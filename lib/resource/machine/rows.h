@@ -50,7 +50,8 @@ LOG(172, MONITORS, REPLAYING, ALWAYS, unbidden_fail, FAILED, END,
 
 /* --- monitors and probes: a server that accepts writes --- */
 
-ROW(200, MONITORS, UNPROMOTED, IF(-has_marker, is_unadopted), unadopted_report, SAME, END)
+ROW(198, MONITORS, UNPROMOTED, IF(-has_marker, is_unadopted, is_guarded), unadopted_report, SAME, END)
+ROW(200, MONITORS, UNPROMOTED, IF(-has_marker, is_unadopted), unadopted_keep, SAME, END)
 ROW(205, MONITORS, UNPROMOTED, IF(-has_marker, has_lost_records), lost_records_report, SAME, END)
 LOG(210, MONITORS, UNPROMOTED, ALWAYS, unpromoted_fail, FAILED, END,
     "the server accepts writes without a matching promotion (P6-A1)", JOURNAL(FAILS))
@@ -88,6 +89,7 @@ ROW(324, MONITORS, STANDBY, IF(is_streaming), delay_restore, SAME, NEXT)
 ROW(326, PROBES, STANDBYS, ALWAYS, passed_seal_revoke, SAME, NEXT)
 
 RUN(PROBES, PRIMARY | STANDBYS, veto_handle)
+ROW(337, MONITORS, PRIMARY, IF(-is_managed), unmanaged_report, SAME, END)
 ROW(333, MONITORS, PRIMARY, ALWAYS, primary_report, SAME, END)
 
 /* --- monitors: a standby and its primary --- */

@@ -9,6 +9,8 @@
 /* --- the promote action records the veto --- */
 
 ROW(740, PROMOTE, UNCHECKED, IF(is_vetoed), veto_assess, INELIGIBLE, NEXT)
+/* Behind a guard the wrapped agent sets the scores, so this node would be tried again. */
+ROW(739, PROMOTE, INELIGIBLE, IF(-is_guarded), remedy_find, SAME, NEXT)
 ROW(741, PROMOTE, UNCHECKED, ALWAYS, failure_report, SAME, NEXT)
 ROW(742, PROMOTE, UNCHECKED, IF(has_failed_early), early_failure_assess, INELIGIBLE, NEXT)
 ROW(743, PROMOTE, UNCHECKED, IF(-is_guarded, has_cluster), failure_assess, INELIGIBLE | NO_VETO, NEXT)

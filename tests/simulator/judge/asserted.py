@@ -21,7 +21,7 @@ ASSERTED = {
         [Change(RESOURCE + "actions/monitor_primary.c", "step_primary_report", "", "step_server_stop(run);")]),
     "a failing step that reports success": (
         "standby-started-as-primary", "row 210 has not failed its action",
-        [Change(RESOURCE + "actions/monitor_primary.c", "step_unpromoted_fail", "unpromoted_report(run)", "PCMK_OCF_DEGRADED_PROMOTED")]),
+        [Change(RESOURCE + "actions/monitor_primary.c", "step_unpromoted_fail", "unpromoted_report(run)", "run->result = PCMK_OCF_DEGRADED_PROMOTED")]),
     "a fact that reads what another fact has found": (
         "facts-in-a-failover", "the fact sees_primary depends on the order",
         [returns(RESOURCE + "refused_reads.c", "fact_sees_primary", "run->details.could_restart.code != VOUCH_OK")]),
