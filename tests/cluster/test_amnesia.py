@@ -162,6 +162,7 @@ def set_back(report):
         both_count_on_n1(it)
         it.on("n1", "cibadmin", "--modify", "--allow-create", "--scope", "resources", "--xml-text",
               "<clone id='pgsql-clone'><primitive id='pgsql'>%s</primitive></clone>" % DEEPER)
+        it.wait_for("n3 has recorded WAL positions", lambda: it.on("n3", "cp", "-a", STATE + "/noted", "/tmp/noted"))
         copy_before(it)
         it.on("n2", "cp", "-a", STATE, ASIDE + "-state")
         wal_withhold(it)
@@ -194,6 +195,10 @@ def set_back(report):
         for node in "n2", "n3":
             it.on(node, "attrd_updater", "--private", "--name", "vouch-positions-pgsql", "--delete")
         it.wait_for("nobody tells it any more", lambda: "once had more WAL" not in it.asked("n3")[1]["why"], 60)
+        _, verdict = it.asked("n3")
+        report.check("set back: deleting the file lifts no veto", verdict["decision"] == "veto" and "cannot be read" in verdict["why"],
+                     verdict["why"])
+        it.on("n3", "cp", "-a", "/tmp/noted", STATE + "/noted")
         _, verdict = it.asked("n3")
         report.check("set back: only the note tells it", verdict["decision"] == "permit", verdict["why"])
 
