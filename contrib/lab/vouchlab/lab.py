@@ -29,6 +29,7 @@ DEFAULTS = {
     "passwords": False,
     "postgresql": None,
     "postgresql_root": None,
+    "patroni_root": None,
     "server_module": None,  # "on" or "off"; None if the nodes lack it
     "data_disk": None,
     "frugal": False,

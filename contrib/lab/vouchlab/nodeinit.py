@@ -90,7 +90,7 @@ def mount_everything(lab, node):
     stage = staging.of(lab, node)
     if stage:
         staging.keep_bare(lab, node)
-    above = [root + "/usr" for root in (stage, lab.options["postgresql_root"]) if root]
+    above = [root + "/usr" for root in (stage, lab.options["postgresql_root"], lab.options["patroni_root"]) if root]
     if above:
         mount("vouch-lab", "/usr", "overlay", MS_RDONLY, f"lowerdir={':'.join(above)}:/usr")
     if modules := server_module.bind_mount(lab, node, stage):

@@ -4,6 +4,7 @@
 import importlib
 import json
 import os
+import subprocess
 import typing
 
 from .lab import PGDATA
@@ -17,11 +18,25 @@ NAME = "patroni"
 AGENT = "patroni"
 PROGRAM = "/usr/bin/patroni"
 PACKAGE = "patroni, etcd-server"
+GET = os.path.join(os.path.dirname(os.path.dirname(os.path.realpath(__file__))), "patroni-get")
 
 CONFIGURATION = "/etc/patroni-lab.yml"
 # The shortest lease that Patroni allows, and the pauses that fit into it.
 TIMES = {"ttl": 20, "loop_wait": 5, "retry_timeout": 5}
 PATIENCE_S = 120
+
+
+def root_find() -> str:
+    """Returns the directory with the usr and etc of Debian 13's Patroni. Downloads the package at the first use."""
+    done = subprocess.run([GET], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=False)
+    if done.returncode != 0:
+        raise LabError(f"could not download Debian 13's Patroni: {done.stdout.strip() or 'see above'}")
+    return done.stdout.strip()
+
+
+def version(it: typing.Any) -> str:
+    """Returns the version that the first node of a test's lab runs, as in "Patroni 4.0.7"."""
+    return "Patroni " + str(it.on("n1", "patroni", "--version").stdout).split()[-1]
 
 
 def configuration(lab: typing.Any, node: str) -> typing.Dict[str, typing.Any]:

@@ -66,7 +66,7 @@ def change(lab: Lab, node: str, stage: str) -> int:
     lab.save()
     server_module.install(lab, node, stage)
     if machine.has_power(lab, node):
-        above = [visible(lab, node, root) for root in (stage, lab.options["postgresql_root"]) if root]
+        above = [visible(lab, node, root) for root in (stage, lab.options["postgresql_root"], lab.options["patroni_root"]) if root]
         nodes.execute(lab, node, ["mount", "-t", "overlay", "-o", f"ro,lowerdir={':'.join([*above, bare_path(lab, node)])}",
                                   "vouch-lab", "/usr"])
         if modules := server_module.bind_mount(lab, node, stage):

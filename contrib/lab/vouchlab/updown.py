@@ -117,6 +117,8 @@ def up(lab, options, keep=False):
     elif options["database"] or options["postgresql"]:
         options["postgresql"], options["postgresql_root"] = postgresql_find(options["postgresql"])
     check_machine(lab, options)
+    if peers.of(options) is patroni:
+        options["patroni_root"] = patroni.root_find()
     for sig in SIGNALS:
         signal.signal(sig, interrupt)
     # If ip(8) makes /run/netns for us, "down" takes it away; a lab that came earlier passes this duty on.
