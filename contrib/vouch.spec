@@ -23,7 +23,7 @@
 %global pgxs -C module PG_CONFIG=%{pg_config} CC="%{__cc}" with_llvm=no
 
 Name: vouch
-Version: 0.3.0
+Version: 0.4.0
 Release: 1%{?dist}
 Summary: PostgreSQL failover for Pacemaker that proves each promotion safe
 License: GPL-2.0-or-later AND LGPL-2.1-or-later

@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
-<resource-agent name="guard" version="0.3.0">
+<resource-agent name="guard" version="0.4.0">
 <version>1.1</version>
 <longdesc lang="en">
 Wraps a resource agent that already manages PostgreSQL, such as ocf:heartbeat:pgsqlms (PAF). The wrapped agent receives all parameters, and still handles start, monitor and notifications. The guard calls its promote action only after vouch has proven that no acknowledged commit is lost and that no other node can write. Otherwise the promotion is vetoed, and the exit reason gives the cause. Parameters that are not listed here belong to the wrapped agent. When 'agent' is set, the metadata of that agent is shown too. No node is promoted until you have run 'vouch adopt' once on the primary.

@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "../vouch/ra-api-1.1.dtd">
-<resource-agent name="postgresql" version="0.3.0">
+<resource-agent name="postgresql" version="0.4.0">
 <version>1.1</version>
 <longdesc lang="en">
 Manages PostgreSQL with streaming replication as a promotable clone. Every server starts as a standby. A standby is promoted only after vouch has proven that no acknowledged commit is lost and that no other node can write. Otherwise the promotion is vetoed, and the exit reason gives the cause. 'vouch setup' creates this resource. If you create the resource manually, no node is promoted until you have run 'vouch adopt' once on the primary.
