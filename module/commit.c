@@ -40,10 +40,34 @@ static pg_noinline void asynchronous_commit_begin(bool has_written)
 	}
 }
 
+static bool is_subscription_worker(void)
+{
+	return !MyProcPort && IsLogicalWorker();
+}
+
+/*
+ * A worker confirms each local commit to its publisher, which never resends it.
+ * So its commits wait, whatever the subscription's synchronous_commit is.
+ *
+ * The worker assigns that option again after each change of the catalog, even
+ * directly before COMMIT PREPARED, which calls no hook. A session's own setting
+ * takes precedence, so the option then changes only the value for RESET.
+ */
+static pg_noinline void subscription_level_pin(void)
+{
+	static const char name[] = "synchronous_commit";
+	const char *option = GetConfigOptionResetString(name);
+
+	SetConfigOption(name, strcmp(option, "remote_apply") ? "on" : option,
+			PGC_USERSET, PGC_S_SESSION);
+}
+
 /* A transaction that has not written may still write in a later callback. */
 void commit_begin(bool has_written)
 {
 	wait_protect();
+	if (is_subscription_worker())
+		subscription_level_pin();
 	if (synchronous_commit < SYNCHRONOUS_COMMIT_ON)
 		asynchronous_commit_begin(has_written);
 	if (has_written && !shared->is_synchronous)
@@ -60,7 +84,7 @@ static void commit_end(bool has_committed)
 		session_cleanup_precede();
 	/* A subscription worker commits prepared transactions without calling
 	 * any hook, so it stays ready for a wait. */
-	if (!MyProcPort && IsLogicalWorker())
+	if (is_subscription_worker())
 		return;
 	wait_unprotect();
 	if (is_raised)

@@ -101,7 +101,13 @@ static void held_discard(void)
 	held_message = NULL;
 }
 
-/* The end of the stream discards a held message, so no data may follow it. */
+/*
+ * The end of the stream discards a held message, so no data may follow it.
+ *
+ * Only the kind 'w' has decoded data. PostgreSQL 19 also answers a status
+ * request, even while data is held. The subscriber retains dead rows until it
+ * has applied the position in that answer, so a lower position would be unsafe.
+ */
 static void on_stream_message(char type, const char *data, size_t length)
 {
 	static bool has_ended;
@@ -114,6 +120,8 @@ static void on_stream_message(char type, const char *data, size_t length)
 		return;
 	} else if (length == KEEPALIVE_SIZE && data[0] == 'k') {
 		keepalive_put(data);
+	} else if (data[0] != 'w') {
+		next.putmessage_noblock(type, data, length);
 	} else if (held_message) {
 		elog(FATAL, "the WAL sender has ignored its pending output");
 	} else {

@@ -46,6 +46,7 @@ static void active_state_append(StringInfo json)
 	flag_append(json, "forces_synchronous_commit",
 		    forces_synchronous_commit);
 	flag_append(json, "holds_consumers", holds_consumers);
+	flag_append(json, "holds_subscriptions", true);
 	flag_append(json, "holds_reads", reads_are_held());
 }
 

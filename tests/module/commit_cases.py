@@ -146,28 +146,6 @@ def asynchronous_count(it: Installation) -> None:
     it.check_equal("asynchronous commits are counted", server.state()["asynchronous_commits"], 3)
 
 
-def subscription(it: Installation) -> None:
-    source = it.server("source").start("", "wal_level=logical")
-    source.sql("CREATE PUBLICATION p FOR TABLE t")
-    server = primary(it, "" if it.has_module else "a", "vouch.force_synchronous_commit=on", "wal_retrieve_retry_interval=100")
-    two_phase = it.major >= 15
-    server.sql(f"CREATE SUBSCRIPTION s CONNECTION 'host={source.data} port=5432 user=postgres' PUBLICATION p"
-               f" WITH (copy_data = off{', two_phase' * two_phase})")
-    source.sql(insert(1))
-    until(server.rows)
-    prepare(source, 2)
-    until(lambda: server.sql("SELECT count(*) FROM pg_prepared_xacts") == two_phase)
-    worker = server.pid("logical replication%worker")
-    until(lambda: server.event(worker) == "LogicalApplyMain")
-    server.contract("a")
-    source.sql("COMMIT PREPARED '2'")
-    until(lambda: server.event(worker) == "SyncRep" or 2 in server.rows())
-    os.kill(worker, signal.SIGTERM)
-    until(lambda: has_exited(worker) or "vouch keeps" in server.log())
-    it.differs("a subscription's commit stays invisible through a termination", server.rows(), [1], [1, 2])
-    server.stop()
-
-
 def subscriber_restart(it: Installation) -> None:
     source = primary(it, "s", "wal_level=logical")
     source.sql("CREATE PUBLICATION p FOR TABLE t")

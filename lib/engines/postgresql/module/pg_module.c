@@ -19,6 +19,7 @@ static VOUCH_TABLE(active_shape, vouch_pg_module,
 	STATE(forces_synchronous_commit, "forces_synchronous_commit", BOOL),
 	STATE(holds_reads, "holds_reads", BOOL),
 	VOUCH_OPTIONAL(vouch_pg_module, state.holds_consumers, "holds_consumers", BOOL),
+	VOUCH_OPTIONAL(vouch_pg_module, state.holds_subscriptions, "holds_subscriptions", BOOL),
 	VOUCH_FIELD(vouch_pg_module, standby_names, "standby_names", NAME),
 );
 
