@@ -98,14 +98,14 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string" default="off"/>
 </parameter>
 <parameter name="asynchronous_writers" required="0" reloadable="1">
-<longdesc lang="en">What the server module does with a commit whose synchronous_commit is weaker than "on". With "allow", it counts the commit, which a failover can lose. With "wait", the commit waits for the standbys like all others. A change applies at each server's next start: run 'vouch restart'.</longdesc>
+<longdesc lang="en">What the server module does with a commit whose synchronous_commit is weaker than "on". With "allow", it counts the commit, which a failover can lose. With "wait", the commit waits for the standbys like all others. A subscription's commits always wait. A change applies at each server's next start: run 'vouch restart'.</longdesc>
 <shortdesc lang="en">Make asynchronous writers wait</shortdesc>
 <content type="string" default="allow"/>
 </parameter>
 <parameter name="logical_consumers" required="0" reloadable="1">
-<longdesc lang="en">What the server module lets a logical WAL sender send. With "allow", a consumer can receive rows that a failover loses. With "wait", it receives only what k standbys have acknowledged. 'vouch setup' sets "wait" for a new cluster. A change applies at each server's next start: run 'vouch restart'.</longdesc>
+<longdesc lang="en">What the server module lets a logical WAL sender send. With "wait", a consumer receives only what k standbys have acknowledged. With "allow", it can receive rows that a failover loses. A change applies at each server's next start: run 'vouch restart'.</longdesc>
 <shortdesc lang="en">Make logical consumers wait</shortdesc>
-<content type="string" default="allow"/>
+<content type="string" default="wait"/>
 </parameter>
 <parameter name="cascade" required="0" reloadable="1">
 <longdesc lang="en">Cascading standbys, as NODE:FROM pairs separated by spaces. Example: with "n3:n2 n5:n4", n3 streams from n2, and n5 streams from n4. A cascading standby acknowledges no commits. Its WAL is still used as evidence for a promotion, and it can be promoted. It streams directly from the primary until the primary has registered it as eligible for promotion. It also does so while its upstream standby is not streaming, and while commits would block without it.</longdesc>

@@ -561,6 +561,7 @@ static void defaults_set(struct vouch_config *config)
 	config->probe_timeout_ms = DEFAULT_PROBE_MS;
 	config->commit_timeout_s = DEFAULT_COMMIT_TIMEOUT_S;
 	config->slot_keep_mb = DEFAULT_SLOT_KEEP_MB;
+	config->holds_consumers = 1;
 }
 
 static enum vouch_error_code user_find(struct vouch_config *config,
