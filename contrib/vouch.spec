@@ -6,21 +6,9 @@
 # Two packages have the library, so they cannot both have a link for its build id.
 %global _build_id_links none
 
-# The server module is built for the distribution's PostgreSQL. As in the PGDG's own packages,
-# --define 'pgmajorversion 17' selects a PostgreSQL of the PGDG instead.
-%if 0%{?pgmajorversion}
-%{!?pginstdir:%global pginstdir /usr/pgsql-%{pgmajorversion}}
-%global pg_config %{pginstdir}/bin/pg_config
-%global pg_major %{pgmajorversion}
-%global module_package vouch_%{pg_major}
-%else
-%{!?pg_config:%global pg_config %(command -v pg_server_config || echo pg_config)}
-%global pg_major %({ %{pg_config} --version 2>/dev/null; echo 0; } | grep -o '[0-9]*' | head -n 1)
-%global module_package postgresql%{pg_major}-vouch
-%endif
-%global pg_pkglibdir %(%{pg_config} --pkglibdir 2>/dev/null || echo %{_libdir}/pgsql)
-%global has_module (%{pg_major} >= 14 && %{pg_major} <= 19)
-%global pgxs -C module PG_CONFIG=%{pg_config} CC="%{__cc}" with_llvm=no
+# The package has a server module for each supported PostgreSQL whose server headers are installed.
+# --define 'pgmajorversion 17' requires those of the PGDG, and --define 'pg_config PATH...' chooses the versions.
+%global modules %{?pg_config:PG_CONFIGS='%{pg_config}'}
 
 Name: vouch
 Version: 0.4.0
@@ -35,7 +23,7 @@ BuildRequires: pkgconfig(libqb) pkgconfig(libxml-2.0) pkgconfig(glib-2.0)
 BuildRequires: pkgconfig(pacemaker-cib) pkgconfig(pacemaker-fencing) pkgconfig(pacemaker-service)
 # PGXS and the server headers, which include those of GSSAPI and ICU.
 %if 0%{?pgmajorversion}
-BuildRequires: postgresql%{pg_major}-devel
+BuildRequires: postgresql%{pgmajorversion}-devel
 %else
 BuildRequires: postgresql-server-devel
 %endif
@@ -72,42 +60,18 @@ Requires: %{name}-libs%{?_isa} = %{version}-%{release}
 %description devel
 The files for building C programs with libvouch.
 
-%if %{has_module}
-%package -n %{module_package}
-Summary: Server module of vouch for PostgreSQL %{pg_major}
-License: LGPL-2.1-or-later
-%if 0%{?pgmajorversion}%{?suse_version}
-Requires: postgresql%{pg_major}-server
-%else
-Requires: (postgresql-server >= %{pg_major} with postgresql-server < %[%{pg_major} + 1])
-%endif
-Enhances: vouch
-
-%description -n %{module_package}
-With this module, a commit stays invisible until it is replicated, even if its
-client cancels it, and vouch changes the synchronous standbys without a
-restart. Only vouch's resource agent loads the module. Installing, upgrading or
-removing this package does not affect a running server.
-%endif
-
 %prep
 %setup -q
 
 %build
 ./autogen.sh
 %configure
-%make_build PG_CONFIGS=none
-%if %{has_module}
-%make_build %{pgxs}
-%else
-%{warn:The server module gets no package, because it does not support PostgreSQL %{pg_major}.}
-%endif
+%make_build %{modules}
 
 %install
-%make_install PG_CONFIGS=none
-%if %{has_module}
-%make_install %{pgxs}
-%endif
+%make_install %{modules}
+ls %{buildroot}%{_libdir}/vouch/postgresql/*/vouch.so ||
+	{ echo "error: no supported PostgreSQL has its server headers installed" >&2; exit 1; }
 find %{buildroot} -name '*.la' -delete
 # The directory must exist before vouch runs, so that it gets its SELinux context.
 mkdir -p %{buildroot}%{_localstatedir}/lib/vouch
@@ -149,7 +113,7 @@ if [ "$1" = 0 ] && [ -d /etc/systemd/system ]; then
 fi
 
 %files
-%license LICENSE COPYING.GPL-2
+%license LICENSE COPYING.GPL-2 COPYING.LGPL-2.1
 %config(noreplace) %{_sysconfdir}/logrotate.d/vouch
 %dir %{_sysconfdir}/vouch
 %dir %{_localstatedir}/lib/vouch
@@ -173,9 +137,3 @@ fi
 %{_includedir}/vouch.h
 %{_libdir}/libvouch.so
 %{_libdir}/pkgconfig/vouch.pc
-
-%if %{has_module}
-%files -n %{module_package}
-%license LICENSE COPYING.LGPL-2.1
-%{pg_pkglibdir}/vouch.so
-%endif

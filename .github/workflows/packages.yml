@@ -31,10 +31,10 @@ jobs:
         run: |
           echo "deb [trusted=yes] file:$PWD/build/packages ./" >/etc/apt/sources.list.d/vouch.list
           apt-get update
-          apt-get install --yes vouch libvouch-dev "postgresql-$(pg_config --version | grep -o '[0-9]*' | head -n 1)-vouch"
+          apt-get install --yes vouch libvouch-dev
           vouch --version
           /usr/lib/ocf/resource.d/vouch/postgresql meta-data >/dev/null
-          test -e "$(pg_config --pkglibdir)/vouch.so"
+          test -e /usr/lib/*/vouch/postgresql/"$(ls /etc/postgresql)"/vouch.so
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.name }}
@@ -60,7 +60,7 @@ jobs:
           dnf install --assumeyes build/packages/*.rpm
           vouch --version
           /usr/lib/ocf/resource.d/vouch/postgresql meta-data >/dev/null
-          test -e /usr/lib64/pgsql/vouch.so
+          test -e /usr/lib64/vouch/postgresql/16/vouch.so
           test -x /usr/bin/pg_waldump
       - uses: actions/upload-artifact@v4
         with:

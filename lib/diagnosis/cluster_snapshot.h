@@ -124,10 +124,8 @@ struct look {
 
 	struct vouch_writers writers;
 
-	/* The server module of each member. The package is named only for the
-	 * doctor, or if a server is degraded. */
+	/* The server module of each member. */
 	struct vouch_module_state modules[VOUCH_NODES_MAX];
-	char module_package[VOUCH_NAME_SIZE];
 
 	/* What this node would decide, and the first lines. */
 	int is_evidence_known; /* it was collected, and is good in form */

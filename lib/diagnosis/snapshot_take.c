@@ -242,11 +242,10 @@ static void primary_query(struct vouch_deadline deadline, struct look *snapshot)
 }
 
 static void modules_observe(const struct vouch_engine *engine,
-			    struct vouch_deadline deadline, unsigned int wanted,
+			    struct vouch_deadline deadline,
 			    struct look *snapshot)
 {
 	const struct vouch_config *config = snapshot->config;
-	int needs_package = (wanted & SNAPSHOT_FITNESS) != 0;
 
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		struct vouch_module_state *module = &snapshot->modules[i];
@@ -258,13 +257,10 @@ static void modules_observe(const struct vouch_engine *engine,
 						   config->probe_timeout_ms),
 			    module, VOUCH_IGNORED) != VOUCH_OK)
 			memset(module, 0, sizeof(*module));
-		needs_package |= module->status == VOUCH_MODULE_DEGRADED;
 	}
 	if (snapshot->modules[snapshot->here].status == VOUCH_MODULE_UNKNOWN &&
 	    snapshot->local.module.status == VOUCH_MODULE_ACTIVE)
 		snapshot->modules[snapshot->here] = snapshot->local.module;
-	if (needs_package)
-		vouch__pg_module_package(config, snapshot->module_package);
 }
 
 static void sites_query(struct vouch_context *context,
@@ -610,7 +606,7 @@ static void cluster_query(struct vouch_context *context,
 					       snapshot->delay, &error);
 	if (wanted & SNAPSHOT_SITUATION) {
 		primary_query(deadline, snapshot);
-		modules_observe(context->engine, deadline, wanted, snapshot);
+		modules_observe(context->engine, deadline, snapshot);
 		sites_query(context, deadline, snapshot);
 		snapshot_situation_find(context, deadline, snapshot);
 		hooks_read(context, snapshot);

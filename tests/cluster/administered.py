@@ -110,21 +110,21 @@ class Cluster:
         before = self.postmasters()
         with self.task("a package upgrade"):
             for node in NODES:
-                self.sh(node, "apt-get -y install --reinstall /var/tmp/vouch.deb /var/tmp/vouch-module.deb")
+                self.sh(node, "apt-get -y install --reinstall /var/tmp/vouch.deb")
             self.remove_module(self.primary())
         self.report.check("a package upgrade restarts no server", self.postmasters() == before)
 
     def remove_module(self, node: str) -> None:
         """A parallel worker loads the libraries of its leader by name, so it would be the first to miss the file."""
-        self.sh(node, "dpkg --remove $(dpkg-deb --field /var/tmp/vouch-module.deb Package)")
+        self.it.run("module", "hide", node)
         self.it.sql(node, "create table parallel as select 1")
         plan = self.it.sql(node, "select set_config(name, 'on', false) from pg_settings "
                            "where name in ('force_parallel_mode', 'debug_parallel_query'); explain analyze table parallel")
         self.it.sql(node, "drop table parallel")
         mapped = self.sh(node, "cat /proc/$(pgrep -ox postgres)/maps")
-        self.report.check("the server keeps its module after the package's removal",
-                          "/lib/vouch.so (deleted)" in mapped and "Workers Launched: 1" in plan, plan)
-        self.sh(node, "dpkg --install /var/tmp/vouch-module.deb")
+        self.report.check("the server keeps its module after the file's removal",
+                          "/vouch.so" in mapped and "(deleted)" in mapped.split("/vouch.so")[1].splitlines()[0] and "Workers Launched: 1" in plan, plan)
+        self.it.run("module", "restore", node)
 
     def refuses(self, node: str, verb: str, where: str) -> str:
         """Returns the advised command."""
@@ -144,7 +144,7 @@ class Cluster:
                 self.sh(node, advice + " --yes")
         before = self.sh(primary, POSTMASTER)
         for node in NODES:
-            self.sh(node, "apt-get -y purge vouch 'postgresql-*-vouch'")
+            self.sh(node, "apt-get -y purge vouch")
         self.report.check("a purge stops no server", self.sh(primary, POSTMASTER) == before)
         left = [self.sh(node, "find /usr/bin /etc/systemd /run/systemd/system -name 'vouch*'") for node in NODES]
         self.report.check("a purge leaves no program, unit or drop-in", not any(left), left)

@@ -10,12 +10,12 @@ import sys
 
 sys.dont_write_bytecode = True
 import major  # noqa: E402
-from fresh import JOIN, MAJOR, Answer, fed, fresh_lab, inside, join, scripted, survives  # noqa: E402
+from fresh import JOIN, Answer, fed, fresh_lab, inside, join, scripted, survives  # noqa: E402
 from labtest import PG_BIN, Failed, Lab, Report, lab, main  # noqa: E402
 from manual import commands, typed  # noqa: E402
 
 NODES = ("n1", "n2")
-PACKAGE = f"postgresql-{MAJOR}-vouch"
+INSTALL = "Install a build of vouch for this PostgreSQL version"
 CANCEL = "can no longer be cancelled"
 GUARANTEE = "that a client has seen there"
 
@@ -62,9 +62,9 @@ def plans(it: Lab, report: Report) -> None:
     report.check("the operator can decline", "module off" in text and CANCEL not in text, text)
     it.run("module", "hide", "n1")
     text = plan()
-    report.check("without the module, the plan names the package", PACKAGE in text and "dry run" in text and CANCEL not in text, text)
-    text = plan("server_module=on")
-    report.check("setup refuses to turn a missing module on", f"needs the package {PACKAGE} on n1" in text, text)
+    report.check("setup refuses a node without the module", "module is unusable on n1" in text and INSTALL in text, text)
+    text = plan("server_module=off")
+    report.check("that node can do without it on request", "module off" in text and "dry run" in text, text)
     it.run("module", "restore", "n1")
 
 
@@ -103,7 +103,7 @@ def new_cluster(report: Report) -> None:
         token = scripted(it, "n1", "setup")["word"]
         it.run("module", "hide", "n2")
         done = fed(it, "n2", *JOIN, "--yes", secret=token)
-        report.check("join names the missing package, and changes nothing", done.returncode == 1 and f"{PACKAGE} on n2" in done.stderr and
+        report.check("join names the missing module, and changes nothing", done.returncode == 1 and "unusable on n2" in done.stderr and
                      not it.on("n2", "ls", "/etc/vouch", check=False).stdout and it.sql("n2", "select pg_is_in_recovery()") == "f", done)
         it.run("module", "restore", "n2")
         join(it, "n2", token)
@@ -137,7 +137,7 @@ def degraded(report: Report) -> None:
         report.check("history and explain report the former primary's module", all("module was active" in text for text in texts), texts)
         for node in NODES:
             text = output(it, node, "status")
-            report.check(node + " reports the degraded primary, and claims no guarantee", "is degraded" in text and PACKAGE in text and
+            report.check(node + " reports the degraded primary, and claims no guarantee", "is degraded" in text and INSTALL in text and
                          GUARANTEE not in text and "without data loss" not in text, text)
         history, explanation = crash(it)
         report.check("they claim less after a degraded epoch", "was not active" in history and "no data loss" not in history and
@@ -173,8 +173,8 @@ def upgrade(report: Report) -> None:
         for node in NODES:
             it.on(node, "mount", "--bind", "/dev/null", library)
             done = major.typed(it, "n1", major.UPGRADE)
-            report.check(f"the upgrade names the package that {node} lacks, and stops nothing",
-                         done.returncode == 1 and f"postgresql-{major.NEW}-vouch on {node}" in done.stderr and
+            report.check(f"the upgrade names the module that {node} lacks, and stops nothing",
+                         done.returncode == 1 and f"unusable on {node}" in done.stderr and
                          it.sql("n1", "select pg_postmaster_start_time()") == started, done)
             it.on(node, "umount", library)
         done = major.typed(it, "n1", major.UPGRADE)

@@ -51,7 +51,6 @@ static int healthy(void **state)
 	cluster.resource.condition = cluster.setup.condition = VOUCH_PRESENT;
 	cluster.resource.loads_module = 1;
 	VOUCH_COPY(cluster.setup.agent, POSTGRESQL_AGENT);
-	VOUCH_COPY(cluster.module_package, "the-package");
 	modules_set(VOUCH_MODULE_ACTIVE);
 	return 0;
 }
@@ -134,7 +133,7 @@ static void a_degraded_standby_is_repaired_first(void **state)
 	cluster.modules[N3].status = VOUCH_MODULE_DEGRADED;
 	VOUCH_COPY(cluster.modules[N3].problem, "no file");
 	assert_true(status_has("\"degraded\",\"reason\":\"no file\""));
-	assert_int_equal(doctor_outcome("the-package"), DOCTOR_BAD);
+	assert_int_equal(doctor_outcome("Install a build of vouch"), DOCTOR_BAD);
 	module_advise(&cluster, "", &cluster.summary);
 	assert_string_equal(cluster.summary.sentences[0].text,
 			    "Cause on n3: no file.");

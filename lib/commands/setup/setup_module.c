@@ -29,8 +29,6 @@ enum vouch_error_code setup_module_choose(struct setup_run *it)
 
 void setup_module_offer(const struct setup_run *it, FILE *out)
 {
-	char package[VOUCH_NAME_SIZE];
-
 	if (it->config->loads_module) {
 		(void)fputs(
 			"module     on; to decline, add server_module=off\n",
@@ -40,13 +38,6 @@ void setup_module_offer(const struct setup_run *it, FILE *out)
 	(void)fputs("module     off: a query timeout can confirm a commit that "
 		    "a failover then loses\n",
 		    out);
-	if (vouch__parameter_get(&it->parameters, "server_module"))
-		return;
-	vouch__pg_module_package(it->config, package);
-	(void)fprintf(out,
-		      "           (to prevent that, first install the package "
-		      "%s on every node)\n",
-		      package);
 }
 
 void setup_module_name(struct setup_run *it)

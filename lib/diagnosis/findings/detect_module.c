@@ -2,6 +2,8 @@
 /* These functions detect findings about the server module. */
 #include "diagnosis/findings/detection.h"
 
+#define INSTALL_ADVICE "Install a build of vouch for this PostgreSQL version."
+
 /* A cluster that only tries the guard gets no such recommendation. */
 static int can_load(const struct look *snapshot)
 {
@@ -72,10 +74,8 @@ int detect_module_off(struct detection *it)
 	say(it, "the server module is off, so a query timeout can confirm a "
 		"commit that a failover then loses. With the module, a waiting "
 		"commit can no longer be cancelled");
-	fix(it,
-	    "Make sure that every node has this release of vouch and the "
-	    "package %s. Then %s",
-	    it->snapshot->module_package, advice);
+	fix(it, "Make sure that every node has this release of vouch. Then %s",
+	    advice);
 	return FOUND;
 }
 
@@ -92,8 +92,7 @@ int detect_module_degraded(struct detection *it)
 	restart_advise(it->snapshot, it->node, command);
 	say(it, "PostgreSQL on %s runs without the server module: %s", it->name,
 	    module->problem);
-	fix(it, "Install or upgrade the package %s. Then, on %s, run: %s",
-	    it->snapshot->module_package, it->name, command);
+	fix(it, INSTALL_ADVICE " Then, on %s, run: %s", it->name, command);
 	return FOUND;
 }
 
@@ -116,9 +115,7 @@ void module_advise(const struct look *snapshot, const char *from,
 	vouch__summary_say(summary, from, "Cause on %s: %s.", name,
 			   snapshot->modules[first].problem);
 	vouch__summary_say(summary, from,
-			   "Install or upgrade the package %s. Then, on %s, "
-			   "run:",
-			   snapshot->module_package, name);
+			   INSTALL_ADVICE " Then, on %s, run:", name);
 	vouch__summary_type(summary, name, "%s", command);
 }
 

@@ -87,13 +87,6 @@ SIM_REPLACE(enum vouch_error_code, vouch__pg_promotions_observe)
 	return VOUCH_OK;
 }
 
-SIM_REPLACE(void, vouch__pg_module_package)
-(const struct vouch_config *config, char package[VOUCH_NAME_SIZE])
-{
-	(void)config;
-	(void)snprintf(package, VOUCH_NAME_SIZE, "postgresql-15-vouch");
-}
-
 /* A build for coverage has no filter of system calls to prevent these. */
 #define FORBIDDEN(type, name)                                                  \
 	SIM_REPLACE(type, name)                                                \

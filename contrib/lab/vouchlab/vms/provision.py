@@ -9,7 +9,6 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 from .. import own_cib
-from ..server_module import packages_beside
 from ..system import LabError, wait_for
 from . import workload
 from .cluster import Cluster
@@ -46,22 +45,15 @@ def cib(cluster: Cluster) -> str:
     return ET.tostring(whole, encoding="unicode")
 
 
-def packages(package: Path) -> list[Path]:
-    return [package, *packages_beside(package)]
-
-
 def digest(package: Path) -> str:
-    return hashlib.sha256(b"".join(map(Path.read_bytes, packages(package)))).hexdigest()[:12]
+    return hashlib.sha256(package.read_bytes()).hexdigest()[:12]
 
 
 def install(cluster: Cluster, package: Path) -> None:
-    """The guests read the packages from their third disk, and install the server module of their own PostgreSQL."""
+    """The guests read the package from their third disk."""
     with open(cluster.directory / "package", "r+b") as disk, tarfile.open(fileobj=disk, mode="w", dereference=True) as archive:
-        for path in packages(package):
-            archive.add(path, path.name.removesuffix(package.name) + "vouch.deb")
-    cluster.each(lambda guest: guest.sh("cd /root; rm -f ./*vouch.deb; tar -xf /dev/vdc; "
-                                        'dpkg -i vouch.deb $(find . -name "postgresql-$(ls /etc/postgresql)-vouch.deb"); '
-                                        f"echo {digest(package)} >/root/vouch.digest; sync"))
+        archive.add(package, "vouch.deb")
+    cluster.each(lambda guest: guest.sh(f"cd /root; tar -xf /dev/vdc; dpkg -i vouch.deb; echo {digest(package)} >/root/vouch.digest; sync"))
 
 
 def is_installed(cluster: Cluster, package: Path) -> bool:

@@ -81,36 +81,18 @@ vouch__pg_programs_check(const struct vouch_config *config,
 		command);
 }
 
-void vouch__pg_module_package(const struct vouch_config *config,
-			      char package[VOUCH_NAME_SIZE])
-{
-	const int major = vouch__pg_programs_major(config, config->bindir);
-	char version[16] = "NN";
-
-	if (major != 0)
-		VOUCH_PRINT(version, "%d", major);
-	if (strstr(config->bindir, "/usr/pgsql-"))
-		(void)snprintf(package, VOUCH_NAME_SIZE, "vouch_%s", version);
-	else
-		(void)snprintf(package, VOUCH_NAME_SIZE, "postgresql%s%s-vouch",
-			       access("/usr/bin/apt-get", X_OK) == 0 ? "-" : "",
-			       version);
-}
-
 enum vouch_error_code
 vouch__pg_module_require(const struct vouch_config *config,
 			 struct vouch_error *error)
 {
 	struct vouch_error why = { 0 };
-	char package[VOUCH_NAME_SIZE];
 
 	if (vouch__engine_of(config)->module_check(
 		    config, vouch__deadline_in(ASK_MS), &why) == VOUCH_OK)
 		return VOUCH_OK;
-	vouch__pg_module_package(config, package);
-	return vouch__error_set(error, VOUCH_E_STATE,
-				"server_module=on needs the package %s on %s. "
-				"Install or upgrade that package, or set "
-				"server_module=off. Cause: %s",
-				package, config->node, why.text);
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"the server module is unusable on %s: %s. Install a build of "
+		"vouch for this PostgreSQL version, or set server_module=off",
+		config->node, why.text);
 }

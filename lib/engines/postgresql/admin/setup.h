@@ -55,10 +55,7 @@ vouch__pg_programs_check(const struct vouch_config *config,
  * Red Hat's packages, that command replaces the installed version. */
 void vouch__pg_install_command(const char *bindir, int major,
 			       char command[VOUCH_TEXT_SIZE]);
-/* Returns the package that has the server module for these programs. */
-void vouch__pg_module_package(const struct vouch_config *config,
-			      char package[VOUCH_NAME_SIZE]);
-/* Fails, and names that package, if this node lacks a usable server module. */
+/* Fails if this node lacks a usable server module. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_module_require(const struct vouch_config *config,
 			 struct vouch_error *error);

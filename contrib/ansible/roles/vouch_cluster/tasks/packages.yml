@@ -5,9 +5,7 @@
     major={{ vouch_postgresql_version | string | quote }}
     [ -n "$major" ] || major=$(ls /usr/lib/postgresql/*/bin/postgres 2>/dev/null | cut -d / -f 5 | sort -n | tail -n 1)
     [ -n "$major" ] || major=$(apt-cache depends postgresql | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
-    module=postgresql-$major-vouch
-    [ "${major:-0}" -le 19 ] || module=
-    for package in corosync pacemaker pacemaker-cli-utils pcs postgresql-$major vouch $module \
+    for package in corosync pacemaker pacemaker-cli-utils pcs postgresql-$major vouch \
         {{ 'ipmitool' if vouch_describes_fencing else '' }}; do
       [ "$(dpkg-query -W -f '${db:Status-Status}' $package 2>/dev/null)" = installed ] || echo $package
     done
