@@ -282,8 +282,10 @@ def lab(name, *options, stage=None):
 
     signal.signal(signal.SIGTERM, stop)
     it, stage = Lab(name), stage or STAGE
-    # A test's own --server-module comes later, and wins. With systemd, vouch setup decides.
-    if os.environ.get("VOUCH_SERVER_MODULE", "on" if "--systemd" in options else "off") != "on":
+    # A test's own --server-module comes later, and wins. A test that configures vouch itself gets vouch's default.
+    configures = any(word.startswith(("--systemd", "--no-database", "--manual-replication", "--agent")) and "vouch" not in word
+                     for word in options)
+    if os.environ.get("VOUCH_SERVER_MODULE", "off") != "on" and not configures:
         options = ("--server-module", "off", *options)
     try:
         it.run("up", *(["--prefix-root", stage] if stage and "--package" not in options else []), *options, timeout=900)

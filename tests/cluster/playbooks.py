@@ -55,7 +55,7 @@ class Playbook:
             "vouch_cluster_properties": {"load-threshold": "1000%"},
             "vouch_fence_devices": [{"agent": "fence_ipmilan", "password": self.inner.password,
                                      "options": {"ip": "{{ board }}", "username": power.USER, "lanplus": 1, "cipher": 3}}],
-            "vouch_parameters": {"rejoin": "automatic", "after_veto": "retry", "server_module": True},
+            "vouch_parameters": {"rejoin": "automatic", "after_veto": "retry"},
             "vouch_postgresql_settings": {"work_mem": "5MB"},
             "vouch_hba_rules": ["host postgres lab,postgres %s trust" % network.subnet(self.inner), "host all first 192.0.2.0/24 reject"],
             "vouch_hooks": {"note": HOOK % "first", "obsolete": "#!/bin/sh"}}

@@ -255,20 +255,10 @@ def takeover(report: Report, it: Lab) -> None:
 
 # --- three nodes, and an earlier release ---
 
-def module_unset(it: Lab) -> None:
-    """An earlier release rejects the parameter. The running servers keep the module."""
-    it.on("n1", "crm_resource", "--resource", "pgsql", "--delete-parameter", "server_module")
-    for node in ("n1", "n2", "n3"):
-        it.on(node, "sed", "-i", "/^server_module/d", "/etc/vouch/pgsql.conf")
-    Pair(it).idle("n1")
-
-
 def fallback(report: Report, it: Lab) -> None:
     """This is also the control of undisturbed(): pgbench notices a restart."""
-    module_unset(it)
     install(it, "n3", releases.stage(EARLIER))
     everybody_counts(it)
-    it.on("n1", "sed", "-i", "$a server_module=on", "/etc/vouch/pgsql.conf")
     report.check("fallback: the primary has the module", "vouch" in it.sql("n1", "show shared_preload_libraries"))
     before, load = started(it, "n1"), live.load(it, "n1", 10)
     text = vouch(it, "n1", "contract set --k=2")
@@ -280,7 +270,6 @@ def fallback(report: Report, it: Lab) -> None:
 
 def downgrade(report: Report, it: Lab) -> None:
     vouch(it, "n1", "contract set --k=0")
-    module_unset(it)
     done = typed(it, "n1", commands("rolling-upgrade.md", "Downgrade to a release without the server module")[0])
     report.check("downgrade: the manual's commands succeed", done.returncode == 0, done.stdout + done.stderr)
     for node in sorted(("n1", "n2", "n3"), key=lambda name: name == str(it.promoted())):
@@ -304,7 +293,6 @@ def hasty_downgrade(report: Report, it: Lab) -> None:
         it.block(node, "n1")
     it.wait_for("no standby streams", lambda: it.streaming("n1") == 0)
     vouch(it, "n1", "contract set --k=0")
-    module_unset(it)
     for node in standbys:
         it.run("stage", node, releases.stage(EARLIER))
     report.check("hasty_downgrade: the lowering was live", started(it, "n1") == before)
@@ -320,7 +308,6 @@ def disowned_downgrade(report: Report, it: Lab) -> None:
     standbys = ("n2", "n3")
     vouch(it, "n1", "contract set --k=2")
     vouch(it, "n1", "contract set --k=1")
-    module_unset(it)
     for node in standbys:
         it.block(node, "n1")
     it.wait_for("no standby streams", lambda: it.streaming("n1") == 0)

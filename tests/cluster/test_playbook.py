@@ -46,7 +46,7 @@ def change(report, it, book):
     book.variables["vouch_postgresql_settings"] = {"work_mem": "9MB", "shared_buffers": "48MB"}
     book.variables["vouch_hba_rules"][1:] = ["host all second 192.0.2.0/24 reject", "local all all reject"]
     book.variables["vouch_hooks"] = {"note": HOOK % "second"}
-    book.variables["vouch_parameters"] = {"rejoin": "automatic", "commit_timeout": "90s", "server_module": True}
+    book.variables["vouch_parameters"] = {"rejoin": "automatic", "commit_timeout": "90s"}
     report.check("playbook: a third run changes each node", len(book.run()) == 3)
     report.check("playbook: every server has the new work_mem and shared_buffers",
                  book.shown("select current_setting('work_mem'), current_setting('shared_buffers')") == {"9MB|48MB"})

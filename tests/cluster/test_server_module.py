@@ -117,8 +117,6 @@ def guard(report: Report) -> None:
         it.run("workload", "start")
         it.sql("n1", "create table t (i int)")
         it.run("module", "break", "n3")
-        for node in ("n1", "n2", "n3"):
-            it.on(node, "sh", "-c", "sed -i /^server_module/d /etc/vouch/pgsql.conf; echo server_module=on >> /etc/vouch/pgsql.conf")
         guarded.migration(it, report)
         report.check("behind the guard, the module is active", state(it, "n1").get("active") and serves(it, "n1"))
         report.check("a damaged module prevents no start", "vouch.so" in it.sql("n3", "show vouch.load_error"))

@@ -108,9 +108,7 @@ def earlier_release(report: Report) -> None:
         it.run("workload", "start", "--rate", "5")
         k_set(report, it, "n1", 2)
         primary = move(report, it, "b", 1)
-        it.on("n1", "crm_resource", "--resource", "pgsql", "--delete-parameter", "server_module")
         for node in SITES["a"]:
-            it.on(node, "sed", "-i", "/^server_module/d", "/etc/vouch/pgsql.conf")
             install(it, node, earlier)
         k_set(report, it, primary, 0)
         sites.has_reached(it, sites.NODES)

@@ -115,7 +115,7 @@ def build_parser():
             arg("--postgresql", type=int, default=None, metavar="MAJOR",
                 help="a major version of PostgreSQL that this machine need not have: contrib/postgresql-get brings it "
                 "(default: the newest that is installed)"),
-            arg("--server-module", choices=("on", "off"), help="the resource's parameter server_module "
+            arg("--server-module", choices=("on", "off"), help="whether the servers load the server module "
                 "(default: on, if the nodes have the module)"),
             arg("--passwords", action="store_true",
                 help="PostgreSQL asks the replication role for a password, which is in a passfile (default: trust)"),
@@ -286,14 +286,13 @@ def cmd_up(lab, args):
     agent = peers.agent(args.agent)
     if agent == floor.AGENT and k > 1:
         raise UsageError("--agent=floor supports at most one synchronous standby")
-    has_own_resource = agent == updown.VOUCH_AGENT and not (cib or args.manual_replication or args.no_database)
-    if args.server_module == "on" and not has_own_resource:
-        raise UsageError("--server-module on cannot be used with --cib, --no-database or another agent")
+    if args.server_module and (agent != updown.VOUCH_AGENT or args.no_database):
+        raise UsageError("--server-module cannot be used with --no-database or another agent")
     return updown.up(lab, {
         "nodes": args.nodes, "sync_k": k, "database": not args.no_database,
         "manual": args.manual_replication or agent == patroni.AGENT,
         "prefix_root": floor.STAGE if agent == floor.AGENT else os.path.realpath(args.prefix_root) if args.prefix_root else None,
-        "agent": agent, "server_module": args.server_module if has_own_resource else "off",
+        "agent": agent, "server_module": args.server_module,
         "stonith_action": args.stonith_action, "transport": args.transport,
         "passwords": args.passwords, "postgresql": args.postgresql, "data_disk": args.data_disk, "frugal": args.frugal,
         "unlink_agents": args.unlink_agents,

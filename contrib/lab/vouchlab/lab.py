@@ -30,7 +30,8 @@ DEFAULTS = {
     "postgresql": None,
     "postgresql_root": None,
     "patroni_root": None,
-    "server_module": None,  # "on" or "off"; None if the nodes lack it
+    "server_module": None,  # "on" or "off"
+    "module_parameters": {},  # server_module, if it differs from the release's default
     "data_disk": None,
     "frugal": False,
     "unlink_agents": False,

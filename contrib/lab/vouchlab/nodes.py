@@ -27,8 +27,7 @@ members={own_cib.members(lab)}
 repl_user=vouch
 k={lab.options["sync_k"]}
 """
-    if lab.options["server_module"] == "on":
-        text += "server_module=on\n"
+    text += "".join(f"{key}={value}\n" for key, value in lab.options["module_parameters"].items())
     if lab.options["passwords"]:
         text += f"passfile={nodeinit.PASSFILE}\n"
         write_passfile(lab, lab.node_path(node, "overlay") + nodeinit.PASSFILE)

@@ -57,7 +57,11 @@ def load(lab: Lab, node: str) -> None:
     from . import nodes
     execute: typing.Callable[..., typing.Any] = nodes.execute
     wanted = ET.fromstring(execute(lab, node, ["sh", "-c", "umask 077; cibadmin --query | tee /tmp/before.xml"]).stdout)
-    merge(wanted[0], ET.fromstring(text_of(lab).replace("@PASSWORD@", lab.password)))
+    own = ET.fromstring(text_of(lab).replace("@PASSWORD@", lab.password))
+    for parameters in own.iterfind(".//nvpair[@name='members']/.."):
+        for name, value in lab.options["module_parameters"].items():
+            ET.SubElement(parameters, "nvpair", id=f"{parameters.get('id')}-{name}", name=name, value=value)
+    merge(wanted[0], own)
     execute(lab, node, ["sh", "-c", "umask 077; cat > /tmp/wanted.xml; "
                         "crm_diff --no-version -o /tmp/before.xml -n /tmp/wanted.xml | cibadmin --patch --xml-pipe"],
             input=ET.tostring(wanted, encoding="unicode"))

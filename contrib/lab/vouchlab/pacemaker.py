@@ -98,8 +98,7 @@ def database_resource(lab):
     settings = {}
     if parts[1] == "vouch":
         settings = {"pgdata": PGDATA, "members": lab.members, "repl_user": "vouch", "k": lab.options["sync_k"]}
-        if lab.options["server_module"] == "on":
-            settings["server_module"] = "on"
+        settings.update(lab.options["module_parameters"])
         if lab.options["passwords"]:
             settings["passfile"] = PASSFILE
     peer = peers.of(lab.options)

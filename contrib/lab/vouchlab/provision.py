@@ -7,7 +7,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from . import database, network, nodes, power, server_module
+from . import database, network, nodes, power
 from .lab import Lab
 from .system import CLEAN_ENV, LabError, live_pid, wait_for
 
@@ -38,14 +38,14 @@ def reboot(lab: Lab, node: str) -> None:
     wait_for_boot(lab, node)
 
 
-def install(lab: Lab, node: str, source: str, name: str = "vouch") -> None:
+def install(lab: Lab, node: str, source: str) -> None:
     """Installs a Debian package with apt-get, or copies the files of a stage."""
     if os.path.isdir(source):
         sender = ["tar", "-C", source, "-c", "."]
         receiver = "tar -C / -x --no-same-owner --keep-directory-symlink; ldconfig; systemctl daemon-reload"
     else:
         sender = ["cat", source]
-        receiver = f"cat >/var/tmp/{name}.deb; DEBIAN_FRONTEND=noninteractive apt-get -qy install --reinstall /var/tmp/{name}.deb"
+        receiver = "cat >/var/tmp/vouch.deb; DEBIAN_FRONTEND=noninteractive apt-get -qy install --reinstall /var/tmp/vouch.deb"
     with subprocess.Popen(sender, stdout=subprocess.PIPE) as sent:
         done = subprocess.run(nodes.enter(lab, node, ["sh", "-ec", receiver]), stdin=sent.stdout, env=CLEAN_ENV,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
@@ -58,8 +58,6 @@ def prepare(lab: Lab, node: str) -> None:
     wait_for_boot(lab, node)
     if source := lab.options["package"] or lab.options["prefix_root"]:
         install(lab, node, str(source))
-        for package in server_module.packages_beside(Path(str(source)), lab.options["postgresql"]):
-            install(lab, node, str(package), "vouch-module")
     if not lab.options["database"]:
         return
     major = lab.options["postgresql"]
@@ -95,8 +93,7 @@ def create_cluster(lab: Lab) -> None:
 
 def set_up(lab: Lab) -> None:
     first, *others = lab.nodes
-    # vouch setup turns an installed module on by itself, and an earlier release does not know the parameter.
-    module = ["server_module=off"] if lab.options["server_module"] == "off" and server_module.is_installed(lab) else []
+    module = [f"{key}={value}" for key, value in lab.options["module_parameters"].items()]
     done = nodes.execute(lab, first, ["vouch", "setup", "--yes", "--output-as=json", *module], timeout=PATIENCE_S)
     for node in others:
         nodes.execute(lab, node, ["vouch", "join", lab.node_name(first), "--yes", "--token-file=-"],

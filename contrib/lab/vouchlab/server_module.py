@@ -3,6 +3,7 @@
 """The server module on the nodes. Each node has its own copy of the stage's modules, so that a fault affects only that node."""
 
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -12,7 +13,7 @@ from .system import LabError, UsageError, run
 
 TOP = Path(__file__).resolve().parents[3]
 DIRECTORIES = [f"usr/{lib}/vouch/postgresql" for lib in ("lib*", "lib/*-linux-*", "local/lib")]
-PACKAGED = "usr/lib/postgresql/{}/lib"
+AGENT = "usr/lib/ocf/resource.d/vouch/postgresql"
 # A running server has the file mapped, so the file is renamed, and never overwritten.
 FAULTS = {"restore": ":", "hide": "mv vouch.so vouch.kept", "break": "mv vouch.so vouch.kept; echo damaged >vouch.so"}
 
@@ -20,11 +21,6 @@ FAULTS = {"restore": ":", "hide": "mv vouch.so vouch.kept", "break": "mv vouch.s
 def directory_in(root: str) -> Path | None:
     """Returns None for an earlier release, and for a build without the module."""
     return next((found for pattern in DIRECTORIES for found in Path(root).glob(pattern)), None)
-
-
-def packages_beside(package: Path, major: object = "*") -> list[Path]:
-    """Returns the module's Debian packages from the same build as vouch's package."""
-    return sorted(package.parent.glob(f"postgresql-{major}-{package.name}"))
 
 
 def build_for_download(lab: Lab) -> Path | None:
@@ -62,24 +58,48 @@ def bind_mount(lab: Lab, node: str, stage: str | None) -> tuple[str, str] | None
 
 
 def is_installed(lab: Lab) -> bool:
-    major, stage = lab.options["postgresql"], lab.options["prefix_root"]
+    major = str(lab.options["postgresql"])
     if package := lab.options["package"]:
-        return bool(packages_beside(Path(str(package)), major))
-    directory = directory_in(str(stage or "/"))
-    places = [copy_path(lab, lab.nodes[0]) / str(major), directory and directory / str(major),
-              None if stage else Path("/", PACKAGED.format(major))]
-    return any(place and (place / "vouch.so").exists() for place in places)
+        return f"/{major}/vouch.so" in run(["dpkg-deb", "--contents", package]).stdout
+    directory = directory_in(str(lab.options["prefix_root"] or "/"))
+    return any(place and (place / major / "vouch.so").exists() for place in (copy_path(lab, lab.nodes[0]), directory))
+
+
+def default_of(stage: str | None) -> str | None:
+    """Returns the release's default for server_module, or None if that release rejects the parameter."""
+    agent = Path(stage or "/", AGENT)
+    text = run([str(agent), "meta-data"]).stdout if agent.exists() else ""
+    found = re.search('<parameter name="server_module".*?</parameter>', text, re.S)
+    return found and ("off" if 'default="off"' in found[0] else "on")
 
 
 def prepare(lab: Lab) -> None:
-    """Gives the nodes their copies, and turns the module on if they have it and the user has not decided."""
-    for node in [] if lab.options["systemd"] else lab.nodes:
-        install(lab, node, str(lab.options["prefix_root"] or ""))
-    if lab.options["server_module"] == "on" and not is_installed(lab):
-        raise LabError(f"--server-module on: this build of vouch has no module for PostgreSQL {lab.options['postgresql']}")
-    if not lab.options["server_module"] and is_installed(lab):
-        lab.options["server_module"] = "on"
-        lab.save()
+    """Gives the nodes their copies. The lab sets the parameter only where the release's default is not what the lab needs."""
+    options = lab.options
+    for node in [] if options["systemd"] else lab.nodes:
+        install(lab, node, str(options["prefix_root"] or ""))
+    if not options["database"]:
+        return
+    has_module = is_installed(lab)
+    if options["server_module"] == "on" and not has_module:
+        raise LabError(f"--server-module on: this build of vouch has no module for PostgreSQL {options['postgresql']}")
+    wanted = options["server_module"] = options["server_module"] or ("on" if has_module else "off")
+    default = "on" if options["package"] else default_of(options["prefix_root"])
+    options["module_parameters"] = {} if default in (None, wanted) else {"server_module": wanted}
+    lab.save()
+
+
+def configuration_adapt(lab: Lab, node: str, stage: str) -> None:
+    """Deletes the lab's parameter from the node's files for a release that rejects it, and restores it for a later release."""
+    from . import nodeinit
+    name, knows = lab.options["resource"], default_of(stage)
+    if bool(knows) == bool(default_of(lab.options["stages"].get(node, lab.options["prefix_root"]))):
+        return
+    for key, value in lab.options["module_parameters"].items():
+        for file in (Path(lab.node_path(node, "overlay", "etc", "vouch", name + ".conf")),
+                     Path(nodeinit.disk_path(lab, node, "/var/lib/vouch"), name + ".started")):
+            if file.exists():
+                file.write_text(re.sub(f"(?m)^{key}=.*\n", "", file.read_text()) + (f"{key}={value}\n" if knows else ""))
 
 
 def impair(lab: Lab, node: str, fault: str) -> None:
@@ -89,7 +109,7 @@ def impair(lab: Lab, node: str, fault: str) -> None:
         (cd "$place"; [ ! -e vouch.kept ] || mv vouch.kept vouch.so; {FAULTS[fault]}; pwd)
     done"""
     if lab.options["systemd"]:
-        places = " ".join([f"/{PACKAGED.format('*')}", *(f"/{directory}/*" for directory in DIRECTORIES)])
+        places = " ".join(f"/{directory}/*" for directory in DIRECTORIES)
         done = nodes.execute(lab, node, ["sh", "-ec", script, places])
     else:
         done = run(["sh", "-ec", script, f"{copy_path(lab, node)}/*"])

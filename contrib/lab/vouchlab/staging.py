@@ -62,6 +62,7 @@ def change(lab: Lab, node: str, stage: str) -> int:
         return 0
     if not lab.options["prefix_root"]:
         raise UsageError("this lab was brought up without --prefix-root")
+    server_module.configuration_adapt(lab, node, stage)
     lab.options["stages"] = {**lab.options["stages"], node: stage}
     lab.save()
     server_module.install(lab, node, stage)

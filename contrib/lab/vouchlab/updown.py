@@ -222,7 +222,8 @@ def build(lab, say):
             if peer:
                 peer.configure(lab)
             pacemaker.load_database_resource(lab)
-            say("pgsql-clone handed over to Pacemaker" + (", with the server module" if lab.options["server_module"] == "on" else ""))
+            say("pgsql-clone handed over to Pacemaker" +
+                (", with the server module" if lab.options["server_module"] == "on" and not peer else ""))
             promoted = wait_for_promotion(lab, PATIENCE_S)
             say(f"{promoted} is promoted")
             if lab.options["agent"] == VOUCH_AGENT:

@@ -17,7 +17,7 @@ from ansible.module_utils.vouch_node import (ASSIGNMENT, child, cib_edit, fail, 
 
 FIXED = {"name", "members", "pgdata", "config_file", "bindir", "socket_dir", "system_user", "state_dir", "database", "repl_user",
          "passfile", "engine", "manager"}
-READ_AT_START = {"server_module": "off", "asynchronous_writers": "allow", "logical_consumers": "allow"}
+READ_AT_START = {"server_module": "on", "asynchronous_writers": "allow", "logical_consumers": "wait"}
 
 
 def edited(config: Path, changes: dict[str, str | None]) -> str:
