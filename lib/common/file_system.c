@@ -6,6 +6,7 @@
 #include "common/file_system.h"
 
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <libgen.h>
 #include <mntent.h>
 #include <sys/stat.h>
@@ -291,18 +292,85 @@ enum vouch_error_code vouch__whole_write(const struct vouch_whole_file *file,
 	return vouch__path_move(new, real, error);
 }
 
-int vouch__block_is_there(const char *path, const char *lines)
+char *vouch__block_read(const char *path)
 {
 	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
-	char *begin = text ? strstr(text, BEGIN) : NULL;
-	char *end = begin ? strstr(begin, END) : NULL;
-	int is_there = end != NULL;
+	const char *begin = text ? strstr(text, BEGIN) : NULL;
+	const char *end = begin ? strstr(begin, END) : NULL;
 
-	if (end && lines) {
-		*end = '\0';
-		is_there = strcmp(begin + strlen(BEGIN), lines) == 0;
-	}
-	return is_there;
+	return end ? strndup(begin + strlen(BEGIN),
+			     (size_t)(end - begin) - strlen(BEGIN))
+		   : NULL;
+}
+
+int vouch__block_is_there(const char *path)
+{
+	VOUCH_OWNED_TEXT(lines) = vouch__block_read(path);
+
+	return lines != NULL;
+}
+
+/* Includes the newline. */
+static size_t line_length(const char *line)
+{
+	const size_t length = strcspn(line, "\n");
+
+	return length + (line[length] != '\0');
+}
+
+#define EACH_LINE(line, text)                                                  \
+	for (const char *line = text; *line; line += line_length(line))
+
+static int has_line(const char *text, const char *wanted)
+{
+	EACH_LINE(line, text)
+	if (strncmp(line, wanted, line_length(wanted)) == 0)
+		return 1;
+	return 0;
+}
+
+static int is_own(const struct vouch_block *block, const char *line)
+{
+	VOUCH_OWNED_TEXT(text) = strndup(line, strcspn(line, "\n"));
+
+	return text && text[0] && fnmatch(block->own, text, FNM_EXTMATCH) == 0;
+}
+
+/* Writes the first line of `rest` that `old` lacks, and returns what follows.
+ */
+static const char *new_line_put(const char *rest, const char *old, FILE *out)
+{
+	while (*rest && has_line(old, rest))
+		rest += line_length(rest);
+	(void)fwrite(rest, 1, line_length(rest), out);
+	return rest + line_length(rest);
+}
+
+static char *lines_merge(const struct vouch_block *block, const char *old)
+{
+	const char *rest = block->lines, *tail = old + strlen(old);
+	VOUCH_TEXT_STREAM(out, text);
+
+	EACH_LINE(line, old)
+	if (is_own(block, line) || has_line(block->lines, line))
+		tail = line + line_length(line);
+	for (const char *line = old; line < tail; line += line_length(line))
+		if (is_own(block, line) && !has_line(block->lines, line))
+			rest = new_line_put(rest, old, out);
+		else
+			(void)fwrite(line, 1, line_length(line), out);
+	while (*rest)
+		rest = new_line_put(rest, old, out);
+	(void)fputs(tail, out);
+	return vouch__stream_finish(out, &text);
+}
+
+int vouch__block_is_current(const struct vouch_block *block)
+{
+	VOUCH_OWNED_TEXT(old) = vouch__block_read(block->path);
+	VOUCH_OWNED_TEXT(new) = old ? lines_merge(block, old) : NULL;
+
+	return new &&strcmp(old, new) == 0;
 }
 
 /* A command and the agent may write the same lines at the same time. */
@@ -317,57 +385,55 @@ static int turn_await(const char *path)
 	return fd;
 }
 
-enum vouch_error_code vouch__block_write(const char *path, const char *lines,
-					 int at_top, struct vouch_error *error)
+static enum vouch_error_code block_edit(const struct vouch_block *block,
+					int stays, struct vouch_error *error)
 {
-	VOUCH_OWNED_FD(lock) = turn_await(path);
-	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
+	VOUCH_OWNED_FD(lock) = turn_await(block->path);
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(block->path);
+	VOUCH_OWNED_TEXT(lines) = NULL;
 	VOUCH_OWNED_TEXT(new) = NULL;
 	const char *old = text ? text : "";
-	const char *begin = strstr(old, BEGIN),
-		   *end = begin ? strstr(begin, END) : NULL;
+	const char *begin = strstr(old, BEGIN), *after;
+	char *end = begin ? strstr(begin, END) : NULL;
 
 	if (!text && errno != ENOENT)
-		return failed("read", path, error);
+		return failed("read", block->path, error);
+	if (!end && !stays)
+		return VOUCH_OK;
 	if (begin && !end)
 		return vouch__error_set(
 			error, VOUCH_E_STATE,
 			"%s has the line '# BEGIN vouch setup' without a "
 			"following '# END vouch setup'. Add the END line, or "
 			"remove the BEGIN line",
-			path);
-	if (end)
-		end += strlen(END);
-	else
-		begin = end = at_top ? old : old + strlen(old);
-	if (asprintf(&new, "%.*s%s" BEGIN "%s" END "%s", (int)(begin - old),
-		     old, begin > old && begin[-1] != '\n' ? "\n" : "", lines,
-		     end) < 0)
+			block->path);
+	if (end) {
+		*end = '\0';
+		after = end + strlen(END);
+	} else {
+		begin = after = block->at_top ? old : old + strlen(old);
+	}
+	lines = lines_merge(block, end ? begin + strlen(BEGIN) : "");
+	if (!lines ||
+	    asprintf(&new, "%.*s%s%s%s%s%s", (int)(begin - old), old,
+		     begin > old && begin[-1] != '\n' ? "\n" : "",
+		     stays ? BEGIN : "", lines, stays ? END : "", after) < 0)
 		new = NULL;
 	return vouch__whole_write(
-		&(struct vouch_whole_file){ .path = path, .text = new }, error);
+		&(struct vouch_whole_file){ .path = block->path, .text = new },
+		error);
 }
 
-enum vouch_error_code vouch__block_remove(const char *path, int keeps_lines,
+enum vouch_error_code vouch__block_write(const struct vouch_block *block,
+					 struct vouch_error *error)
+{
+	return block_edit(block, 1, error);
+}
+
+enum vouch_error_code vouch__block_remove(const char *path, const char *own,
 					  struct vouch_error *error)
 {
-	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
-	char *begin = text ? strstr(text, BEGIN) : NULL;
-	char *end = begin ? strstr(begin, END) : NULL;
-
-	if (!text && errno != ENOENT)
-		return failed("read", path, error);
-	if (end) {
-		const char *rest = keeps_lines ? begin + strlen(BEGIN) : end;
-
-		memmove(end, end + strlen(END), strlen(end + strlen(END)) + 1);
-		memmove(begin, rest, strlen(rest) + 1);
-		VOUCH_TRY(vouch__whole_write(
-			&(struct vouch_whole_file){ .path = path,
-						    .text = text },
-			error));
-	}
-	return VOUCH_OK;
+	return block_edit(&(struct vouch_block){ path, "", own, 0 }, 0, error);
 }
 
 /* --- directories ---------------------------------------------------------- */

@@ -65,17 +65,28 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__path_move(const char *from, const char *to, struct vouch_error *error);
 int vouch__path_is_same(const char *one, const char *other);
 
-/* The lines that vouch adds to such a file stand between two comments.
- * lines NULL: has it any? */
-int vouch__block_is_there(const char *path, const char *lines);
-/* In the place of the block that is there; else at the top or at the end. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__block_write(const char *path, const char *lines, int at_top,
-		   struct vouch_error *error);
-/* Takes the block out, or only its two comments. Success where there is none.
+/*
+ * The lines that vouch adds to such a file stand between two comments. The
+ * administrator may have added lines to that block, and they always stay. `own`
+ * is a pattern of fnmatch(3), with FNM_EXTMATCH, for the lines that vouch may
+ * remove.
  */
+struct vouch_block {
+	const char *path, *lines, *own;
+	int at_top; /* of the file, if it has no block yet; else at the end */
+};
+int vouch__block_is_there(const char *path);
+/* Returns the lines of the block, or NULL; free() them. */
+char *vouch__block_read(const char *path);
+/* Returns true if vouch__block_write() would change nothing. */
+int vouch__block_is_current(const struct vouch_block *block);
+/* No line changes its place. A new line takes the place of an obsolete one, or
+ * else follows vouch's last line. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__block_remove(const char *path, int keeps_lines,
+vouch__block_write(const struct vouch_block *block, struct vouch_error *error);
+/* Removes the two comments and vouch's lines. Succeeds if there is no block. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__block_remove(const char *path, const char *own,
 		    struct vouch_error *error);
 
 /* --- directories ---------------------------------------------------------- */

@@ -74,12 +74,14 @@ static void an_unread_configuration_file_is_kept(void **state)
 	VOUCH_OWNED_TEXT(text) = NULL;
 	enum vouch_error_code code;
 	char path[PATH_MAX];
+	const struct vouch_block old = { path, "old\n", "*", 1 },
+				 new = { path, "new\n", "*", 1 };
 	rlim_t before;
 
 	assert_true(VOUCH_FITS(path, "%s/pg_hba.conf", it->base));
-	assert_int_equal(vouch__block_write(path, "old\n", 1, NULL), VOUCH_OK);
+	assert_int_equal(vouch__block_write(&old, NULL), VOUCH_OK);
 	before = descriptors_limit(0);
-	code = vouch__block_write(path, "new\n", 1, &it->error);
+	code = vouch__block_write(&new, &it->error);
 	(void)descriptors_limit(before);
 	assert_int_equal(code, VOUCH_E_IO);
 	assert_non_null(strstr(it->error.text, "could not read"));

@@ -16,6 +16,7 @@
 #include "commands/setup/setup.h"
 #include "common/config.h"
 #include "common/file_system.h"
+#include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 
@@ -113,19 +114,83 @@ static void a_secret_is_one_line(void **state)
 			 VOUCH_E_ARGUMENT);
 }
 
+#define BLOCK(lines) "# BEGIN vouch setup\n" lines "# END vouch setup\n"
+
+static void file_is(const char *expected)
+{
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
+
+	assert_string_equal(text, expected);
+}
+
 static void a_block_leaves_other_lines_alone(void **state)
 {
+	const struct vouch_block first = { path, "a=1\n", "a=*", 0 },
+				 second = { path, "a=2\n", "a=*", 1 };
+
 	(void)state;
 	file_put("own");
-	assert_int_equal(vouch__block_write(path, "a\n", 0, &error), VOUCH_OK);
-	assert_int_equal(vouch__block_write(path, "b\n", 1, &error), VOUCH_OK);
-	assert_true(vouch__whole_is(
-		path, "own\n# BEGIN vouch setup\nb\n# END vouch setup\n"));
-	assert_false(vouch__block_is_there(path, "a\n"));
+	assert_int_equal(vouch__block_write(&first, &error), VOUCH_OK);
+	assert_int_equal(vouch__block_write(&second, &error), VOUCH_OK);
+	file_is("own\n" BLOCK("a=2\n"));
+	assert_false(vouch__block_is_current(&first));
+	file_put(BLOCK("b=1\n\na=1\n# c\n") "own\n");
+	assert_true(vouch__block_is_current(&first));
+	assert_int_equal(vouch__block_write(&second, &error), VOUCH_OK);
+	file_is(BLOCK("b=1\n\na=2\n# c\n") "own\n");
+	assert_int_equal(vouch__block_remove(path, "a=*", &error), VOUCH_OK);
+	file_is("b=1\n\n# c\nown\n");
 	file_put("# BEGIN vouch setup\nown\n");
-	assert_int_equal(vouch__block_write(path, "a\n", 0, &error),
-			 VOUCH_E_STATE);
+	assert_int_equal(vouch__block_write(&first, &error), VOUCH_E_STATE);
 }
+
+#define RULE_WITH(type, n, options)                                            \
+	type " \"postgres\",template1,replication \"vouch\",vouch_join "       \
+	     "10.0.0." #n "/32 scram-sha-256" options "\n"
+#define RULE(n) RULE_WITH("host", n, "")
+#define TLS_RULE(n) RULE_WITH("hostssl", n, "")
+#define EDITED(n) RULE_WITH("hostssl", n, " clientcert=verify-full")
+#define REJECT(role) "host all " role " all reject\n"
+
+static void access_becomes(const char *members, const char *sslmode,
+			   const char *expected)
+{
+	static struct vouch_config config = { .database = "postgres",
+					      .repl_user = "vouch" };
+	VOUCH_OWNED_TEXT(lines) = NULL;
+
+	VOUCH_PRINT(config.sslmode, "%s", sslmode);
+	assert_int_equal(vouch__config_members_set(&config, members, &error),
+			 VOUCH_OK);
+	lines = vouch__pg_access_lines(&config, &error);
+	assert_int_equal(vouch__pg_access_write(&config, path, lines, &error),
+			 VOUCH_OK);
+	file_is(expected);
+	assert_true(vouch__pg_access_is_written(&config, path, lines));
+}
+
+/* clang-format off */
+static void foreign_rules_keep_their_order(void **state)
+{
+	(void)state;
+	file_put(BLOCK(REJECT("a") RULE(1) REJECT("b") RULE(2) RULE(3) REJECT("all")));
+	access_becomes("n1=10.0.0.1 n2=10.0.0.2", "",
+		       BLOCK(REJECT("a") RULE(1) REJECT("b") RULE(2) REJECT("all")));
+	access_becomes("n1=10.0.0.1 n2=10.0.0.2 n4=10.0.0.4", "require",
+		       BLOCK(REJECT("a") TLS_RULE(1) REJECT("b") TLS_RULE(2) TLS_RULE(4) REJECT("all")));
+	assert_int_equal(vouch__pg_access_remove(path, &error), VOUCH_OK);
+	file_is(REJECT("a") REJECT("b") REJECT("all"));
+}
+
+static void an_edited_rule_is_not_weakened(void **state)
+{
+	(void)state;
+	file_put(BLOCK(TLS_RULE(1) EDITED(2) TLS_RULE(3)));
+	access_becomes("n1=10.0.0.1 n2=10.0.0.2 n4=10.0.0.4", "",
+		       BLOCK(TLS_RULE(1) EDITED(2) TLS_RULE(4)));
+	access_becomes("n1=10.0.0.1", "disable", BLOCK(RULE(1) EDITED(2)));
+}
+/* clang-format on */
 
 static void parameters_come_back_from_their_file(void **state)
 {
@@ -155,6 +220,8 @@ int main(void)
 		cmocka_unit_test(libpq_reads_back_every_character),
 		cmocka_unit_test(a_secret_is_one_line),
 		cmocka_unit_test(a_block_leaves_other_lines_alone),
+		cmocka_unit_test(foreign_rules_keep_their_order),
+		cmocka_unit_test(an_edited_rule_is_not_weakened),
 		cmocka_unit_test(parameters_come_back_from_their_file),
 	};
 	int failed;

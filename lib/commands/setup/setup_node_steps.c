@@ -11,6 +11,7 @@
 #include "commands/site/site.h"
 #include "common/privilege.h"
 #include "common/program.h"
+#include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/service/systemd.h"
 #include "engines/postgresql/unprivileged.h"
 
@@ -198,7 +199,8 @@ int setup_access_is_due(struct setup_run *it, char *text)
 	if (!has_own_files(it) && !it->options.invite)
 		return 0;
 	lines = site_access_lines(it->config, VOUCH_IGNORED);
-	return !(lines && vouch__block_is_there(it->seen.hba_file, lines)) &&
+	return !(lines && vouch__pg_access_is_written(
+				  it->config, it->seen.hba_file, lines)) &&
 	       vouch__step_due(
 		       text,
 		       "allow password connections from the members, at "
@@ -210,8 +212,8 @@ enum vouch_error_code setup_access_write(struct setup_run *it)
 {
 	VOUCH_OWNED_TEXT(lines) = site_access_lines(it->config, &it->error);
 
-	return lines ? vouch__block_write(it->seen.hba_file, lines, 1,
-					  &it->error)
+	return lines ? vouch__pg_access_write(it->config, it->seen.hba_file,
+					      lines, &it->error)
 		     : it->error.code;
 }
 
@@ -231,7 +233,7 @@ int setup_settings_are_due(struct setup_run *it, char *text)
 			"listen on all addresses and to retain WAL for the "
 			"standbys");
 	if ((it->seen.lacking[0] == '\0' && it->seen.carried[0] == '\0') ||
-	    vouch__block_is_there(it->seen.config_file, NULL))
+	    vouch__block_is_there(it->seen.config_file))
 		return 0;
 	memcpy(lines, it->seen.lacking, sizeof(lines));
 	for (const char *line;
@@ -253,7 +255,9 @@ enum vouch_error_code setup_settings_write(struct setup_run *it)
 
 	VOUCH_TRY(VOUCH_BUILD(lines, &it->error, "%s%s", it->seen.carried,
 			      it->seen.lacking));
-	return vouch__block_write(it->seen.config_file, lines, 0, &it->error);
+	return vouch__block_write(
+		&(struct vouch_block){ it->seen.config_file, lines, "", 0 },
+		&it->error);
 }
 
 /* --- only Pacemaker starts the server (P6-A3) --- */
@@ -268,7 +272,7 @@ static int start_file_is_due(const struct setup_run *it, char path[PATH_MAX])
 		return 0;
 	return vouch__build(path, PATH_MAX, NULL, "%s/start.conf",
 			    dirname(file)) == VOUCH_OK &&
-	       !vouch__block_is_there(path, NULL);
+	       !vouch__block_is_there(path);
 }
 
 int setup_boot_is_due(struct setup_run *it, char *text)
@@ -307,7 +311,9 @@ enum vouch_error_code setup_boot_disable(struct setup_run *it)
 
 	vouch__pg_service_lock(it->config);
 	if (start_file_is_due(it, path)) {
-		code = vouch__block_write(path, "manual\n", 1, &it->error);
+		code = vouch__block_write(
+			&(struct vouch_block){ path, "manual\n", "", 1 },
+			&it->error);
 		/* If this fails, systemd reads the file at the next boot. */
 		(void)systemctl("daemon-reload", NULL, setup_soon());
 	}

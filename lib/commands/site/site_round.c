@@ -12,6 +12,7 @@
 #include "common/file_system.h"
 #include "common/log_line.h"
 #include "common/program.h"
+#include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
 #include "records/context.h"
@@ -588,7 +589,8 @@ static enum vouch_error_code entry_keep(struct site_run *it,
 	if (!server->answers)
 		return vouch__error_set(error, VOUCH_E_ENGINE, "%s",
 					server->silence.text);
-	VOUCH_TRY(vouch__block_write(server->hba_file, lines, 1, error));
+	VOUCH_TRY(vouch__pg_access_write(it->config, server->hba_file, lines,
+					 error));
 	VOUCH_TRY(vouch__pg_plain_reload(it->config, site_soon(), error));
 	it->view.seen.access = sum;
 	return VOUCH_OK;

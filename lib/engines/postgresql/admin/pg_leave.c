@@ -3,6 +3,7 @@
  * PostgreSQL, and lists what depends on them. */
 #include "common/config.h"
 #include "common/file_system.h"
+#include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
@@ -112,15 +113,14 @@ vouch__pg_leave_settings(const struct vouch_config *config, int starts,
 	char path[PATH_ROOM], start[PATH_ROOM + 16],
 		configured[VOUCH_PATH_SIZE];
 
-	VOUCH_TRY(vouch__block_remove(settings_path(config, &path), 1, error));
+	VOUCH_TRY(vouch__block_remove(settings_path(config, &path), "", error));
 	*strrchr(path, '/') = '\0';
 	VOUCH_PG_JOIN(start, path, "/start.conf");
-	VOUCH_TRY(vouch__block_remove(start, !starts, error));
-	VOUCH_PG_JOIN(path, config->pgdata, "/postgresql.auto.conf");
-	VOUCH_TRY(vouch__block_remove(path, 0, error));
+	VOUCH_TRY(vouch__block_remove(start, starts ? "manual" : "", error));
+	VOUCH_TRY(vouch__pg_upstream_remove(config, error));
 	if (vouch__pg_configured_ask(config, "hba_file", deadline, configured,
 				     error) == VOUCH_OK)
-		return vouch__block_remove(configured, 0, error);
+		return vouch__pg_access_remove(configured, error);
 	return VOUCH_OK;
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The two roles, their lines in pg_hba.conf, and their passwords (P6-O2). */
+#include <fnmatch.h>
 #include <time.h>
 
 #include "common/file_system.h"
@@ -9,6 +10,13 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/rejoin/rejoin.h"
+
+#define LOOPBACK "# If a node's own name is a loopback address:"
+#define OWN_RULE                                                               \
+	"host?(ssl) \"+([!\"])\",template1,replication "                       \
+	"\"+([!\"])\"," VOUCH_PG_JOIN_ROLE                                     \
+	" +([0-9a-f.:])/@(32|128) scram-sha-256"
+#define OWN_LINES "@(" OWN_RULE "|" LOOPBACK ")"
 
 static void lines_write(const struct vouch_config *config, char *list,
 			FILE *out)
@@ -49,8 +57,7 @@ char *vouch__pg_access_lines(const struct vouch_config *config,
 	/* The joining nodes copy these lines, and may resolve names otherwise.
 	 */
 	if (names > 0) {
-		(void)fputs("# If a node's own name is a loopback address:\n",
-			    out);
+		(void)fputs(LOOPBACK "\n", out);
 		lines_write(config, own, out);
 	}
 	if (!out || fclose(out) != 0)
@@ -64,6 +71,89 @@ char *vouch__pg_access_lines(const struct vouch_config *config,
 		return text;
 	free(text);
 	return NULL;
+}
+
+/* Returns the address of a rule for vouch's roles, or else "". */
+static const char *address_of(const char *line, char address[VOUCH_NAME_SIZE])
+{
+	const char *roles = strstr(line, "," VOUCH_PG_JOIN_ROLE);
+
+	if (!roles || line[strspn(line, " \t")] == '#' ||
+	    sscanf(roles, "%*s %63s", address) != 1)
+		address[0] = '\0';
+	return address;
+}
+
+/* Writes `wanted`, or what the block has for that address if vouch's line would
+ * accept more. Once all rules require TLS, a new member's rule does too. */
+static void rule_put(const struct vouch_config *config, const char *wanted,
+		     const char *block, FILE *out)
+{
+	VOUCH_OWNED_TEXT(copy) = strdup(block);
+	const int may_need_tls = strcmp(config->sslmode, "disable") != 0;
+	char address[VOUCH_NAME_SIZE], other[VOUCH_NAME_SIZE], *rest = copy;
+	int rules = 0, with_tls = 0, had_tls = 0;
+
+	(void)address_of(wanted, address);
+	for (const char *line; address[0] && (line = strsep(&rest, "\n"));) {
+		const int is_tls = vouch__starts_with(line, "hostssl");
+		const int is_same = !strcmp(address_of(line, other), address);
+
+		if (is_same && fnmatch(OWN_RULE, line, FNM_EXTMATCH) != 0) {
+			(void)fprintf(out, "%s\n", line);
+			return;
+		}
+		rules += other[0] != '\0';
+		with_tls += other[0] != '\0' && is_tls;
+		had_tls |= is_same && is_tls;
+	}
+	if (may_need_tls && (had_tls || (rules > 0 && with_tls == rules)))
+		(void)fprintf(out, "hostssl%s\n", strchr(wanted, ' '));
+	else
+		(void)fprintf(out, "%s\n", wanted);
+}
+
+static char *rules_adapt(const struct vouch_config *config,
+			 const char *hba_file, const char *lines)
+{
+	VOUCH_OWNED_TEXT(block) = vouch__block_read(hba_file);
+	VOUCH_OWNED_TEXT(copy) = strdup(lines);
+	char *rest = copy;
+
+	if (!copy)
+		return NULL;
+	VOUCH_TEXT_STREAM(out, text);
+
+	for (const char *line; (line = strsep(&rest, "\n")) && line[0];)
+		rule_put(config, line, block ? block : "", out);
+	return vouch__stream_finish(out, &text);
+}
+
+int vouch__pg_access_is_written(const struct vouch_config *config,
+				const char *hba_file, const char *lines)
+{
+	VOUCH_OWNED_TEXT(rules) = rules_adapt(config, hba_file, lines);
+
+	return rules && vouch__block_is_current(&(struct vouch_block){
+				hba_file, rules, OWN_LINES, 1 });
+}
+
+enum vouch_error_code vouch__pg_access_write(const struct vouch_config *config,
+					     const char *hba_file,
+					     const char *lines,
+					     struct vouch_error *error)
+{
+	VOUCH_OWNED_TEXT(rules) = rules_adapt(config, hba_file, lines);
+	const struct vouch_block block = { hba_file, rules, OWN_LINES, 1 };
+
+	return rules ? vouch__block_write(&block, error)
+		     : VOUCH_NO_MEMORY(error);
+}
+
+enum vouch_error_code vouch__pg_access_remove(const char *hba_file,
+					      struct vouch_error *error)
+{
+	return vouch__block_remove(hba_file, OWN_LINES, error);
 }
 
 static int locks_out(const struct vouch_config *config,
@@ -90,10 +180,10 @@ enum vouch_error_code vouch__pg_access_renew(const struct vouch_config *config,
 					seen->silence.text);
 	/* The lines would lock out members without a password. */
 	if (config->passfile[0] == '\0' || !seen->has_scram ||
-	    (!vouch__block_is_there(seen->hba_file, NULL) &&
+	    (!vouch__block_is_there(seen->hba_file) &&
 	     !locks_out(config, deadline, error)))
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__block_write(seen->hba_file, lines, 1, error));
+	VOUCH_TRY(vouch__pg_access_write(config, seen->hba_file, lines, error));
 	/* A reload would also apply an administrator's unfinished edit. */
 	if (locks_out(config, deadline, error))
 		return vouch__error_prefix(error,

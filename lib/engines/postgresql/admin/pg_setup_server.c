@@ -10,6 +10,7 @@
 #include "common/config.h"
 #include "common/file_system.h"
 #include "common/program.h"
+#include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -354,6 +355,11 @@ static const char standby_lines[] =
 	"recovery_target_name = ''\nrecovery_target_time = ''\n"
 	"recovery_target_xid = ''\nrecovery_target_timeline = latest\n";
 
+#define STANDBY_LINES                                                          \
+	"@(primary_@(conninfo|slot_name) = '*'|hot_standby = on|"              \
+	"recovery_target?(_lsn|_name|_time|_xid) = ''|"                        \
+	"recovery_target_timeline = latest)"
+
 enum vouch_error_code
 vouch__pg_upstream_write(const struct vouch_config *config,
 			 const struct vouch_member *primary,
@@ -373,7 +379,18 @@ vouch__pg_upstream_write(const struct vouch_config *config,
 		"primary_conninfo = '%s'\nprimary_slot_name = '%s'\n%s", quoted,
 		slot, standby_lines));
 	VOUCH_PG_JOIN(path, config->pgdata, "/postgresql.auto.conf");
-	return vouch__block_write(path, lines, 0, error);
+	return vouch__block_write(
+		&(struct vouch_block){ path, lines, STANDBY_LINES, 0 }, error);
+}
+
+enum vouch_error_code
+vouch__pg_upstream_remove(const struct vouch_config *config,
+			  struct vouch_error *error)
+{
+	char path[PATH_ROOM];
+
+	VOUCH_PG_JOIN(path, config->pgdata, "/postgresql.auto.conf");
+	return vouch__block_remove(path, STANDBY_LINES, error);
 }
 
 enum vouch_error_code vouch__pg_plain_reload(const struct vouch_config *config,

@@ -28,6 +28,19 @@ int vouch__pg_reload_prepare(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_lockout_check(
 	const struct vouch_config *config, const struct vouch_member *member,
 	struct vouch_deadline deadline, struct vouch_error *error);
+/* These take the lines of vouch__pg_access_lines(). A member's line that the
+ * administrator has edited stands for vouch's line. */
+int vouch__pg_access_is_written(const struct vouch_config *config,
+				const char *hba_file, const char *lines);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_access_write(const struct vouch_config *config, const char *hba_file,
+		       const char *lines, struct vouch_error *error);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_access_remove(const char *hba_file, struct vouch_error *error);
+/* Removes the lines of vouch__pg_upstream_write(). */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_upstream_remove(const struct vouch_config *config,
+			  struct vouch_error *error);
 /* Writes vouch's lines for the members into this node's pg_hba.conf, and
  * reloads it. A file without such lines stays as it is if it admits them. */
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -209,7 +209,10 @@ static enum vouch_error_code data_name(const char *root, const char *service,
 	VOUCH_TRY(
 		VOUCH_BUILD(text, error, "POSTGRES_DATADIR=\"%s\"\n", pgdata));
 	if (strcmp(service, "postgresql") == 0 && access(path, F_OK) == 0)
-		return vouch__block_write(path, text, 0, error);
+		return vouch__block_write(
+			&(struct vouch_block){ path, text, "POSTGRES_DATADIR=*",
+					       0 },
+			error);
 	VOUCH_TRY(
 		VOUCH_BUILD(path, error, DROP_INS DATA_DROP_IN, root, service));
 	VOUCH_TRY(VOUCH_BUILD(
