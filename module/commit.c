@@ -35,8 +35,9 @@ static pg_noinline void asynchronous_commit_begin(bool has_written)
 		requested_level = synchronous_commit;
 		is_raised = true;
 		level_set(SYNCHRONOUS_COMMIT_ON);
-	} else if (has_written && shared->is_synchronous) {
-		is_asynchronous = true;
+	} else if (has_written) {
+		is_asynchronous = shared->is_synchronous;
+		epoch_announce();
 	}
 }
 

@@ -46,6 +46,17 @@ struct sender {
 
 enum primary_reads { READS_HELD, READS_RELEASED, READS_SHUT_DOWN };
 
+/* What epoch.c has to announce, and where. */
+struct epoch {
+	uint64 number; /* 0 until the agent's request */
+	Oid database;
+	bool has_asynchronous_commits; /* also with k = 0 */
+	TimestampTz began, tried;
+	XLogRecPtr announced_lsn;
+	volatile bool has_worker;
+	volatile bool is_settled; /* no commit needs to do anything */
+};
+
 /* Writers take `lock`, before SyncRepLock. Only the atomic and the volatile
  * fields are read without it. */
 struct shared_state {
@@ -59,6 +70,7 @@ struct shared_state {
 	ConditionVariable reads_changed;
 	int clients; /* that can still receive a result */
 	pg_atomic_uint64 asynchronous_commits;
+	struct epoch epoch;
 	struct sender senders[FLEXIBLE_ARRAY_MEMBER];
 };
 
@@ -111,6 +123,10 @@ void consumer_attach(PQcommMethods *methods);
 bool finishes_prepared_transaction(const Node *statement);
 void commit_begin(bool has_written);
 void commit_on_event(XactEvent event, void *unused);
+
+/* epoch.c */
+void epoch_begin(uint64 number);
+void epoch_announce(void);
 
 /* catalogs.c */
 void catalogs_precommit(void);

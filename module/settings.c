@@ -7,6 +7,7 @@
 #include "utils/timestamp.h"
 
 #define CONTRACT_REQUEST "vouch.contract"
+#define EPOCH_REQUEST "vouch.epoch"
 #define READS_REQUEST "vouch.reads"
 
 char *member_role;
@@ -39,6 +40,8 @@ static void active_state_append(StringInfo json)
 	appendStringInfoString(json, ", \"standby_names\": ");
 	escape_json(json, shared->names);
 	number_append(json, "stale_processes", senders_count_stale());
+	flag_append(json, "has_asynchronous_commits",
+		    shared->epoch.has_asynchronous_commits);
 	number_append(json, "waiting_commits", waiting_commits_count());
 	LWLockRelease(shared->lock);
 	number_append(json, "asynchronous_commits",
@@ -70,7 +73,7 @@ void settings_define(const char *problem)
 {
 	const int hidden = GUC_NO_SHOW_ALL | GUC_NO_RESET_ALL |
 			   GUC_NOT_IN_SAMPLE | GUC_DISALLOW_IN_FILE;
-	static char *unused[3];
+	static char *unused[4];
 
 	if (problem)
 		load_problem = MemoryContextStrdup(TopMemoryContext, problem);
@@ -98,6 +101,9 @@ void settings_define(const char *problem)
 	DefineCustomStringVariable(READS_REQUEST, "Holds or releases reads.",
 				   NULL, &unused[2], "", PGC_INTERNAL, hidden,
 				   NULL, NULL, NULL);
+	DefineCustomStringVariable(EPOCH_REQUEST, "Names the current epoch.",
+				   NULL, &unused[3], "", PGC_INTERNAL, hidden,
+				   NULL, NULL, NULL);
 }
 
 bool is_request(const Node *statement)
@@ -107,6 +113,7 @@ bool is_request(const Node *statement)
 	return session_kind == SESSION_AGENT &&
 	       IsA(statement, VariableSetStmt) && set->kind == VAR_SET_VALUE &&
 	       (strcmp(set->name, CONTRACT_REQUEST) == 0 ||
+		strcmp(set->name, EPOCH_REQUEST) == 0 ||
 		strcmp(set->name, READS_REQUEST) == 0);
 }
 
@@ -150,6 +157,8 @@ void request_run(VariableSetStmt *request)
 
 	if (strcmp(request->name, CONTRACT_REQUEST) == 0)
 		contract_request_run(value);
+	else if (strcmp(request->name, EPOCH_REQUEST) == 0)
+		epoch_begin(strtoull(value, NULL, 10));
 	else if (strcmp(value, "release") == 0)
 		reads_release();
 	else if (strcmp(value, "hold") == 0)

@@ -7,6 +7,7 @@ import os
 import re
 import signal
 import threading
+import time
 
 import psycopg2
 
@@ -144,6 +145,41 @@ def asynchronous_count(it: Installation) -> None:
     Session(server).execute(["SET synchronous_commit = local", insert(4), "CALL put(5)", "BEGIN", insert(6), "PREPARE TRANSACTION 'p'",
                              "COMMIT PREPARED 'p'"])
     it.check_equal("asynchronous commits are counted", server.state()["asynchronous_commits"], 3)
+
+
+def announcing(it: Installation, *settings: str) -> Server:
+    server = primary(it, "a", *settings)
+    server.sql("CREATE SCHEMA vouch", "CREATE TABLE vouch.epoch AS SELECT epoch, false AS asynchronous_commits FROM generate_series(6, 7) epoch",
+               "SET vouch.epoch = '7'")
+    return server
+
+
+def announced(server: Server) -> object:
+    return server.sql("SELECT array(SELECT epoch FROM vouch.epoch WHERE asynchronous_commits)")
+
+
+def announcement(it: Installation) -> None:
+    server = announcing(it)
+    server.sql(insert(1), "ALTER DATABASE postgres SET role = app", "ALTER DATABASE postgres SET default_transaction_read_only = on")
+    client = Session(server, options="-c synchronous_commit=off -c default_transaction_read_only=off")
+    client.execute(["TABLE t", "INSERT INTO u VALUES (1)", "BEGIN", insert(2), "ROLLBACK"])
+    it.check_equal("the agent, reads and rollbacks announce nothing", (announced(server), server.state()["has_asynchronous_commits"]), ([], False))
+    began = time.monotonic()
+    it.check_equal("the first asynchronous commit succeeds without a standby", client.run(insert(3)), "success")
+    it.check_equal("it has waited for the announcement", time.monotonic() - began >= 0.5, True)
+    until(lambda: announced(server))
+    it.check_equal("the epoch's row has the announcement, whatever the database's owner has set", announced(server), [7])
+    version = server.sql("SELECT xmin::text FROM vouch.epoch WHERE epoch = 7")
+    began = time.monotonic()
+    client.execute([insert(key) for key in range(10, 50)])
+    it.check_equal("later commits neither wait nor announce",
+                   (time.monotonic() - began < 10, server.sql("SELECT xmin::text FROM vouch.epoch WHERE epoch = 7")), (True, version))
+
+
+def announcement_without_worker(it: Installation) -> None:
+    server = announcing(it, "max_worker_processes=0")
+    it.check_equal("an asynchronous commit succeeds without a free worker, and the state has it",
+                   (Session(server).run("SET synchronous_commit = off", insert(1)), server.state()["has_asynchronous_commits"]), ("success", True))
 
 
 def subscriber_restart(it: Installation) -> None:
