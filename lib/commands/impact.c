@@ -487,28 +487,29 @@ static void relation_name(struct impact *impact, const struct vouch_item *item)
 static void slot_name(struct impact *impact, const struct vouch_item *item,
 		      const char *from, const char *to)
 {
-	impact_changes(
-		impact, item->kind, item->name,
-		"The %s replication slot %s stays on %s, and %s lacks it. %s",
-		item->value, item->name, from, to,
-		strcmp(item->value, "logical") == 0
-			? "Its consumer needs a new slot on the new primary, "
-			  "and misses all changes until that slot exists."
-			: "Create the slot on the new primary before its "
-			  "client connects.");
+	if (strcmp(item->value, "logical") == 0)
+		impact_destroys(impact, item->kind, item->name,
+				"The logical replication slot %s does not move "
+				"from %s to %s. Its consumer loses the changes "
+				"that it has not read, and all changes until "
+				"it has a new slot.",
+				item->name, from, to);
+	else
+		impact_changes(impact, item->kind, item->name,
+			       "The physical replication slot %s stays on %s, "
+			       "and %s lacks it. Create the slot on the new "
+			       "primary before its client connects.",
+			       item->name, from, to);
 }
 
 /* What the local inventory shows of a takeover, without anything being lost. */
-static void role_change_expect(struct impact *impact,
-			       const struct vouch_config *config,
-			       const struct vouch_member *from)
+static void role_change_expect(struct impact *impact)
 {
 	/* A delayed standby has no delay while it is the primary. */
 	impact_expects(impact, VOUCH_ITEM_SETTING, "recovery_min_apply_delay");
-	/* Failover slots become copies of the new primary's. */
+	/* Failover slots become copies, and stranded ones may be dropped. */
 	VOUCH_EACH_ITEM (item, &impact->before, VOUCH_ITEM_SLOT)
-		if (strcmp(from->name, config->node) == 0 &&
-		    vouch__starts_with(item->value, "logical"))
+		if (vouch__starts_with(item->value, "logical"))
 			impact_expects(impact, item->kind, item->name);
 }
 
@@ -569,7 +570,7 @@ int impact_name_takeover(struct impact *impact,
 			     "%s. The new primary may lack those slots.",
 			     from->name);
 	impact_warn_of_statistics(impact, config, to);
-	role_change_expect(impact, config, from);
+	role_change_expect(impact);
 	for (size_t i = 0; i < left.count; i++)
 		loses |= strcmp(left.items[i].detail, "column sequence") != 0;
 	impact->is_out_of_memory |= left.is_out_of_memory;

@@ -195,9 +195,6 @@ struct look {
 	struct vouch_error kept_away[VOUCH_NODES_MAX];
 	/* Other programs that manage this node's server. */
 	struct vouch_inventory managers;
-	/* The WAL that slots may retain, as configured and as the server runs.
-	 * Both are empty unless both are known. */
-	char slot_limit[VOUCH_NAME_SIZE], running_slot_limit[VOUCH_NAME_SIZE];
 };
 
 struct vouch_call;

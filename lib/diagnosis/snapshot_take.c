@@ -654,22 +654,6 @@ static enum vouch_error_code attempts_query(struct vouch_context *context,
 	return snapshot->records_error.code;
 }
 
-static void managers_inspect(struct look *snapshot)
-{
-	const struct vouch_config *config = snapshot->config;
-
-	vouch__managers_find(config, &snapshot->managers);
-	if (config->has_slot_keep ||
-	    !vouch__pg_own_value(config, VOUCH_PG_SLOT_LIMIT,
-				 snapshot->slot_limit) ||
-	    !vouch__pg_setting_read(vouch__pg_pid_written(config),
-				    VOUCH_PG_SLOT_LIMIT,
-				    snapshot->running_slot_limit,
-				    sizeof(snapshot->running_slot_limit)))
-		snapshot->slot_limit[0] = snapshot->running_slot_limit[0] =
-			'\0';
-}
-
 enum vouch_error_code snapshot_take(struct vouch_call *call,
 				    unsigned int wanted, struct look *snapshot,
 				    struct vouch_error *error)
@@ -711,7 +695,7 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 	    snapshot->local.receiving == VOUCH_NO)
 		snapshot->awaits_primary = awaits_primary(deadline, snapshot);
 	if (code == VOUCH_OK && wanted & SNAPSHOT_FITNESS)
-		managers_inspect(snapshot);
+		vouch__managers_find(snapshot->config, &snapshot->managers);
 	if (code == VOUCH_E_PERMISSION && getuid() == 0)
 		snapshot->refusal = *error;
 	return code;

@@ -376,6 +376,13 @@ struct vouch_engine {
 	/* Creates the other members' slots before a promotion. */
 	void (*slots_prepare)(const struct vouch_config *,
 			      struct vouch_deadline);
+	/* Drops the slots that retain too much WAL, or that cannot be decoded
+	 * any more. This may be NULL. */
+	enum vouch_error_code (*slots_release)(const struct vouch_config *,
+					       int is_standby,
+					       uint64_t position,
+					       struct vouch_deadline,
+					       struct vouch_error *);
 	/* Copies the history files after timeline `own` from a member. */
 	enum vouch_error_code (*histories_copy)(const struct vouch_config *,
 						const struct vouch_member *,

@@ -130,10 +130,7 @@ def named(it, report):
     report.check("the plan announces no change of a kept setting", all(
         said.count(name) == said.count(name + " keeps your value") for name in ("max_slot_wal_keep_size", "wal_receiver_timeout")), said)
     said = plan(it, "slot_keep=32MB")[1]
-    if report.check("the plan says that a small slot_keep destroys a slot", "debezium" in said.partition("destroys data")[2], said):
-        done = fed(it, "n1", "setup", "--yes", "slot_keep=32MB")
-        report.check("--yes does not confirm that", done.returncode == 1 and "--discard=replication-slots" in done.stderr and
-                     shell(it, "ls /etc/vouch") == "", done.stderr)
+    report.check("a small slot_keep destroys no slot", "destroys data" not in said, said)
 
 
 def kept(it, report):
@@ -144,13 +141,10 @@ def kept(it, report):
     report.check("the prepared transaction is there", it.sql("n1", "select gid from pg_prepared_xacts") == "in doubt")
     report.check("the logical slot can be read", local(it, "select count(*) > 0 from pg_logical_slot_peek_changes('debezium', null, 3)") == "t")
     report.check("pg_hba.conf has its owner and mode", shell(it, "stat -c '%U:%G %a' " + ETC + "/pg_hba.conf") == "root:postgres 640")
-    it.sql("n2", "alter system set max_slot_wal_keep_size = -1")
     it.put("n2", "/tmp/manager.conf", MANAGERS[0][2].replace("DATA/", PGDATA).encode())
     shell(it, "echo 'import time; time.sleep(600)' >/tmp/patroni; setsid %s >/dev/null 2>&1 </dev/null &" % MANAGERS[0][1], "n2")
     said = it.on("n2", "vouch", "doctor", check=False).stdout
-    report.check("doctor names a manager, and a limit that waits for a restart", "Patroni" in said and "vouch restart" in said, said)
-    it.on("n2", "vouch", "restart", "--yes", "n2", timeout=300)
-    report.check("the raised limit is in force after a restart", it.sql("n2", "show max_slot_wal_keep_size") == "-1")
+    report.check("doctor names a manager, and the limit beside a consumer", "Patroni" in said and "is 200GB on n1" in said, said)
 
 
 def in_use(report):
@@ -188,17 +182,14 @@ def cdc_slot(report):
 
 
 def stopped(report):
-    """The default limit is none, and a slot relies on that. The plan cannot see the slot of a stopped server."""
+    """The default limit is none, and the slot of a stopped server relies on that."""
     with fresh_lab("setups", "--frugal", "--nodes", "2") as it:
         local(it, "select pg_create_physical_replication_slot('barman', true)",
               "do $$ begin for i in 1..4 loop perform pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal(); end loop; end $$")
         shell(it, "pg_ctlcluster %s main stop" % MAJOR)
-        done = fed(it, "n1", "setup", "--yes", "slot_keep=32MB")
-        if not report.check("the loss of a stopped server's slot needs a confirmation", done.returncode != 0 and
-                            "--discard=replication-slots" in done.stderr, done.stderr):
+        done = fed(it, "n1", "setup", "--yes", "--output-as=json", "slot_keep=32MB")
+        if not report.check("slot_keep needs no confirmation of a loss", done.returncode == 0, done.stderr):
             return
-        done = fed(it, "n1", "setup", "--yes", "--output-as=json")
-        report.check("setup warns that WAL is kept without a limit", done.returncode == 0 and "stays unlimited" in done.stdout, done.stderr)
         done = fed(it, "n2", "join", "n1", "--yes", "--token-file=-", secret=json.loads(done.stdout)["word"])
         report.check("the limit is still none", done.returncode == 0 and it.sql("n1", "show max_slot_wal_keep_size") == "-1", done.stderr)
 
@@ -230,16 +221,13 @@ def supervised(report):
                 try:
                     next(line for line in server.stderr if "ready to accept" in line)
                     adopt = [glob.glob(STAGE + "/usr/*bin/vouch")[0], "--config=%s/pgsql.conf" % base, "--node=n1", "adopt"]
-                    refused, done = [subprocess.run(adopt + more, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
-                                     for more in ([], ["--discard=replication-slots"])]
+                    done = subprocess.run(adopt, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
                 finally:
                     subprocess.run(as_postgres(PG_BIN + "pg_ctl", "stop", "-D", data), check=False, capture_output=True, cwd="/")
             if wanted:
                 report.check("adopt refuses a child of " + parent, done.returncode != 0 and wanted.lower() + " (process" in
                              done.stderr.lower(), done.stderr)
             else:
-                report.check("adopt does not let slot_keep invalidate a slot without --discard", refused.returncode != 0 and
-                             "barman" in refused.stderr and "--discard=replication-slots" in refused.stderr, refused.stderr)
                 report.check("adopt names what the next start changes", done.returncode == 0 and "from 'shop'" in done.stderr, done.stderr)
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Replication slots, and a standby that fell behind (P6-S1). Each member has one on
 the primary, so that a standby that was away finds its log again; a failover does not
-wait for it. No slot holds more of the log than slot_keep, on a primary and on a
+wait for it. No slot of vouch holds more of the log than slot_keep, on a primary and on a
 standby; and a standby that lacks a part of the log that the primary has not kept is
 copied anew and counts again."""
 import json
@@ -11,6 +11,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import fresh  # noqa: E402
 from labtest import lab, main  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
@@ -42,7 +43,7 @@ def short_of_log(it):
     """As little log as the README allows is kept, by the resource's own parameter where it is ours to keep."""
     it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "slot_keep", "--parameter-value", "32MB")
     it.wait_for("all servers have the new bound", lambda: all(
-        it.sql(n, "show max_slot_wal_keep_size") == "32MB" for n in NODES), 120)
+        "slot_keep=32MB" in it.on(n, "cat", "/var/lib/vouch/pgsql.started").stdout for n in NODES), 120)
     node = ready(it)
     for n in NODES:
         it.sql(n, "alter system set wal_keep_size = '32MB'")
@@ -51,8 +52,8 @@ def short_of_log(it):
     return node
 
 
-def lost(it, node):
-    return it.sql(node, "select wal_status from pg_replication_slots where slot_name = 'left_behind'")
+def has_slot(it, node, slot):
+    return it.sql(node, "select count(*) from pg_replication_slots where slot_name = '%s'" % slot) == "1"
 
 
 def away_for_a_while(report, it, node, standby):
@@ -72,7 +73,7 @@ def away_for_a_while(report, it, node, standby):
 
 def bounded(report, it, node, standby):
     for n in (node, standby):
-        it.sql(n, "select pg_create_physical_replication_slot('left_behind', true)")
+        it.sql(n, "select pg_create_physical_replication_slot('vouch_n9', true)")
     it.sql(standby, "alter system set primary_slot_name = 'nowhere'")
     it.sql(standby, "select pg_reload_conf()")
     report.check("slots: a standby keeps none for members that follow another one",
@@ -80,7 +81,7 @@ def bounded(report, it, node, standby):
                  it.sql(standby, "select string_agg(slot_name, ' ') from pg_replication_slots"))
     fill(it, node, 10)
     for n, what in ((node, "the primary"), (standby, "a standby")):
-        it.wait_for("%s lets go of the slot" % n, lambda o=n: it.sql(o, "checkpoint") == "" and lost(it, o) == "lost", 90)
+        it.wait_for("%s lets go of the slot" % n, lambda o=n: it.sql(o, "checkpoint") == "" and not has_slot(it, o, "vouch_n9"), 90)
         report.check("slots: one that is left behind on %s is given up at its bound" % what, True)
         size = int(it.sql(n, "select sum(size) from pg_ls_waldir()"))
         report.check("slots: %s's log stays small" % what, size < 512 << 20, size)
@@ -159,5 +160,36 @@ def slots(report):
         fallen_behind(report, it, node, next(n for n in NODES if n != node))
 
 
+def stranded(report, it):
+    it.sql("n1", "select pg_create_logical_replication_slot('cdc', 'test_decoding')")
+    for node in ("n1", "n2"):
+        done = it.on(node, "vouch", "--yes", "switchover", "n2", check=False, timeout=150)
+        report.check("on %s, --yes does not strand a logical slot" % node, done.returncode == 1 and it.promoted() == "n1" and
+                     "--discard=replication-slots" in done.stderr, done.stdout + done.stderr)
+    it.on("n1", "vouch", "--yes", "restart", timeout=300)
+    report.check("a restart keeps the slot", it.promoted() == "n1" and has_slot(it, "n1", "cdc"))
+    it.on("n1", "vouch", "--yes", "switchover", "n2", "--discard=replication-slots", timeout=150)
+    it.sql("n2", "create table t (a int); alter table t alter a set default 0")
+    it.sql("n2", "vacuum pg_attribute")
+    report.check("the stranded slot is gone", it.becomes(lambda: it.sql(
+        "n1", "select count(*) from pg_replication_slots where slot_name = 'cdc' and wal_status <> 'lost'") == "0"))
+
+
+def small_disk(report):
+    """No parameter is set, and the primary writes twice as much WAL as its disk holds."""
+    with fresh.fresh_lab("sld", "--frugal", "--nodes", "2") as it:
+        it.on("n2", "mount", "-t", "tmpfs", "-o", "size=500m,mode=755", "small", "/var/lib/postgresql")
+        it.put("n1", fresh.ETC + "/conf.d/small.conf", b"wal_level = logical\nmax_wal_size = 64MB\nwal_keep_size = 32MB\n")
+        it.on("n1", "pg_ctlcluster", fresh.MAJOR, "main", "restart")
+        fresh.set_up(it)
+        report.check("setup sets no limit", it.sql("n1", "show max_slot_wal_keep_size") == "-1")
+        stranded(report, it)
+        ban(it, "n1")
+        for _ in range(64):
+            it.sql("n2", "set synchronous_commit = local; select pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal(), pg_sleep(1)")
+        report.check("an absent standby does not fill a small disk", it.sql("n2", "select pg_is_in_recovery()") == "f" and
+                     not has_slot(it, "n2", "vouch_n1"), it.on("n2", "df", "/var/lib/postgresql").stdout)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"slots": slots}))
+    sys.exit(main({"slots": slots, "small-disk": small_disk}))

@@ -90,13 +90,16 @@ def in_place(report, it):
     report.check("no files stay held", held(it, "n1") == "", held(it, "n1"))
 
 
+DISCARD = "--discard=replication-slots,unlogged-tables"
+
+
 def switchover(report, it):
     psql(it, "n1", "app", "select pg_create_logical_replication_slot('cdc', 'pgoutput')",
          "select pg_create_physical_replication_slot('barman', true)")
     for node, state in (("n1", "has data"), ("n2", "may have data")):
         code, said = vouch(it, node, "switchover", "n2", "--yes")
         report.check("on %s, switchover names the table and the slots, and needs --discard" % node, code == 1 and
-                     all(text in said for text in ("app/public.sessions " + state, "slot cdc", "slot barman", "--discard=unlogged-tables"))
+                     all(text in said for text in ("app/public.sessions " + state, "slot cdc", "slot barman", DISCARD))
                      and "idle" not in said and "vouch_n2" not in said and is_primary(it, "n1"), said)
     with subprocess.Popen(inside(it, "n1", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xqd", "app", "-c",
                                  "begin; lock pg_extension; select pg_sleep(600)"), stderr=subprocess.DEVNULL):
@@ -106,7 +109,7 @@ def switchover(report, it):
             code, said = vouch(it, "n1", "switchover", "n2", "--yes")
             report.check("a locked database is a warning, and its rows still need --discard",
                          code == 1 and "could not read database app" in said and "tables in database app have data" in said, said)
-            done = fed(it, "n1", "switchover", "n2", "--yes", "--discard=unlogged-tables", "--output-as=json")
+            done = fed(it, "n1", "switchover", "n2", "--yes", DISCARD, "--output-as=json")
         finally:
             it.sql("n1", "select pg_terminate_backend(pid) " + sleeper)
     report.check("with --discard it switches over, and its JSON has the impact", done.returncode == 0 and is_primary(it, "n2") and

@@ -61,7 +61,7 @@ def reports_check(c: Cluster, one: Trial) -> typing.Tuple[typing.Dict[str, str],
 def switchover(c: Cluster) -> None:
     whole(c, "before the switchover")
     node = c.named("standby")
-    if c.types(node, "vouch", "--yes", "switchover", c.inside.node_name(node)):
+    if c.types(node, "vouch", "--yes", "switchover", "--discard=replication-slots", c.inside.node_name(node)):
         c.expect(c.it.promoted() == node, "after the switchover %s is not the primary" % node)
     writes_go_on(c, "after the switchover")
 

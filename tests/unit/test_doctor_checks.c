@@ -368,8 +368,7 @@ static void a_warning_fails_no_check(void **state)
 	facts.drift[0].lacks_function = 1;
 	facts.machine.is_in_scope = VOUCH_NO;
 	VOUCH_COPY(facts.local.incarnation, "i1");
-	VOUCH_COPY(facts.slot_limit, "200GB");
-	VOUCH_COPY(facts.running_slot_limit, "1024");
+	VOUCH_COPY(facts.servers[0].slot_limit, "200GB");
 	assert_int_equal(trouble(), 0);
 	assert_true(warns("node-action-limit") && warns("settings-drift"));
 	assert_true(warns("scope") && warns("slot-limit"));

@@ -611,11 +611,6 @@ static void settings_refuse_what_cannot_work(void **state)
 			 VOUCH_E_CONFIG);
 	vouch__pg_settings_release(&settings);
 	strcpy(config.members[0].host, "a");
-	config.slot_keep_mb = 0;
-	assert_int_equal(vouch__pg_settings_make(&config, "i", &settings, NULL),
-			 VOUCH_E_CONFIG);
-	vouch__pg_settings_release(&settings);
-	config.slot_keep_mb = 512;
 	strcpy(config.node, "elsewhere");
 	assert_int_equal(vouch__pg_settings_make(&config, "i", &settings, NULL),
 			 VOUCH_E_CONFIG);
@@ -745,7 +740,7 @@ static void settings_file_quotes_for_the_server(void **state)
 	assert_non_null(strstr(text, "\nsynchronous_standby_names = "
 				     "'ANY 1 (\"n1\", \"n3\")'\n"));
 	assert_non_null(strstr(text, "\nrestart_after_crash = 'off'\n"));
-	assert_non_null(strstr(text, "\nmax_slot_wal_keep_size = '512'\n"));
+	assert_null(strstr(text, "max_slot_wal_keep_size"));
 	assert_null(strstr(text, "\nport = "));
 	free(text);
 	vouch__pg_settings_release(&settings);
@@ -783,29 +778,21 @@ static void own_values_win_where_no_proof_forbids(void **state)
 	assert_non_null(mkdtemp(root));
 	strcpy(config.pgdata, root);
 	assert_int_equal(chdir(root), 0);
-	assert_int_equal(system("mkdir -p 'a b' pg_replslot/vouch_n1"), 0);
+	assert_int_equal(system("mkdir 'a b'"), 0);
 	text_write("PG_VERSION", "15\n");
-	text_write("vouch.conf", "max_slot_wal_keep_size=7");
+	text_write("vouch.conf", "wal_receiver_timeout=7");
 	text_write("postgresql.conf",
-		   "#max_slot_wal_keep_size = 1GB\nsynchronous_commit = off\n"
+		   "#wal_receiver_timeout = 1h\nsynchronous_commit = off\n"
 		   "fsync = off\ninclude_dir 'a b'\ninclude = 'vouch.conf'");
-	assert_pinned(&config, "'max_slot_wal_keep_size=512'");
+	assert_pinned(&config, "'wal_receiver_timeout=5000'");
 	assert_pinned(&config, "'synchronous_commit=on'");
 	assert_pinned(&config, "'fsync=on'");
-	assert_int_equal(system("mkdir pg_replslot/cdc"), 0);
-	assert_pinned(&config, "'max_slot_wal_keep_size=-1'");
-	text_write("postmaster.opts", "\"-c\" \"max_slot_wal_keep_size=512\"\n");
-	assert_pinned(&config, "'max_slot_wal_keep_size=512'");
-	text_write("a b/1.conf", "max_slot_wal_keep_size = 1GB\n");
-	text_write("a b/2.conf", " Max_Slot_WAL_Keep_Size '200 GB' # CDC\r\n"
-				 "wal_receiver_timeout=2min\r\n");
-	text_write("a b/3.conf.old", "max_slot_wal_keep_size = 3GB\n");
+	text_write("a b/1.conf", "wal_receiver_timeout = 1min\n");
+	text_write("a b/2.conf", " Wal_Receiver_Timeout '2 min' # slow\r\n");
+	text_write("a b/3.conf.old", "wal_receiver_timeout = 3min\n");
 	text_write("postgresql.auto.conf", "synchronous_commit = 'remote_apply'\n");
-	assert_pinned(&config, "'max_slot_wal_keep_size=200 GB'");
-	assert_pinned(&config, "'wal_receiver_timeout=2min'");
+	assert_pinned(&config, "'wal_receiver_timeout=2 min'");
 	assert_pinned(&config, "'synchronous_commit=remote_apply'");
-	config.has_slot_keep = 1;
-	assert_pinned(&config, "'max_slot_wal_keep_size=512'");
 	assert_int_equal(system("rm -r ./*") | chdir("/") | rmdir(root), 0);
 }
 

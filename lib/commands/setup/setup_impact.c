@@ -168,7 +168,6 @@ static enum vouch_error_code findings_name(struct setup_run *it)
 	VOUCH_INVENTORY(findings);
 	const struct vouch_config *config = it->config;
 	const uint64_t room_mb = vouch__pg_wal_room_mb(config);
-	char limit[VOUCH_NAME_SIZE] = "";
 
 	if (room_mb < ROOM_MIN_MB)
 		return setup_refuse(it,
@@ -176,22 +175,12 @@ static enum vouch_error_code findings_name(struct setup_run *it)
 				    "space, and the restarts need %d MB. Free "
 				    "some space first",
 				    config->pgdata, room_mb, ROOM_MIN_MB);
-	(void)vouch__pg_own_value(config, VOUCH_PG_SLOT_LIMIT, limit);
 	if (config->has_slot_keep && (uint64_t)config->slot_keep_mb > room_mb)
 		impact_warns(&it->impact,
 			     "slot_keep=%dMB is more than the %" PRIu64
 			     " MB that are free for WAL. A standby that is "
 			     "offline can fill the disk.",
 			     config->slot_keep_mb, room_mb);
-	if (!config->has_slot_keep &&
-	    (strcmp(limit, "-1") == 0 ||
-	     strstr(it->seen.lacking, VOUCH_PG_SLOT_LIMIT " = '-1'")))
-		impact_warns(
-			&it->impact, VOUCH_PG_SLOT_LIMIT
-			" stays unlimited, so that no replication slot is "
-			"invalidated. A standby that is offline can then "
-			"fill the disk with WAL. Set a limit that is large "
-			"enough for your slots.");
 	VOUCH_TRY(vouch__pg_findings_list(config, setup_soon(), &findings,
 					  &it->error));
 	VOUCH_EACH (one, findings.items, findings.count)
@@ -269,11 +258,6 @@ static void primary_name(struct setup_run *it)
 			     "%s has synchronous_standby_names = '%s'. After "
 			     "the handover, its commits wait only for members.",
 			     it->holder, names);
-	if (it->config->has_slot_keep)
-		impact_warns(&it->impact,
-			     "On %s, slot_keep invalidates every replication "
-			     "slot that is more than %d MB behind.",
-			     it->holder, it->config->slot_keep_mb);
 }
 
 static enum vouch_error_code inventory_name(struct setup_run *it)

@@ -26,8 +26,6 @@ static const struct pin {
 	{ "wal_receiver_timeout", "1min", "'5s'",
 	  " A value in postgresql.conf is kept." },
 	{ "wal_retrieve_retry_interval", "5s", "'2s'", "" },
-	{ VOUCH_PG_SLOT_LIMIT, "-1", NULL,
-	  " A slot that falls further behind is invalidated." },
 };
 
 static const char *value_now(const struct impact *impact, const char *name)
@@ -38,22 +36,16 @@ static const char *value_now(const struct impact *impact, const char *name)
 	return item ? item->value : NULL;
 }
 
-static void pin_name(struct impact *impact, const struct vouch_config *config,
+static void pin_name(struct impact *impact,
 		     const struct vouch_pg_setting *setting)
 {
 	const char *name = setting->name, *old = value_now(impact, name);
-	const int mb = config->slot_keep_mb;
 	struct pin pin = { .more = "" };
-	char limit[16];
 	const char *new = setting->value;
 
 	for (size_t i = 0; i < VOUCH_COUNT(pins); i++)
 		if (strcmp(pins[i].name, name) == 0)
 			pin = pins[i];
-	VOUCH_PRINT(limit, "%d%s", mb % 1024 ? mb : mb / 1024,
-		    mb % 1024 ? "MB" : "GB");
-	if (strcmp(name, VOUCH_PG_SLOT_LIMIT) == 0)
-		new = limit;
 	old = old ? old : pin.standard;
 	if (!old || (!pin.shown && strcmp(old, new) == 0))
 		return;
@@ -119,19 +111,6 @@ static void listed_clients_name(struct impact *impact,
 	}
 }
 
-static void slots_name(struct impact *impact, const struct vouch_config *config)
-{
-	VOUCH_EACH_ITEM (slot, &impact->before, VOUCH_ITEM_SLOT)
-		if (slot->bytes > (uint64_t)config->slot_keep_mb << 20)
-			impact_destroys(
-				impact, VOUCH_ITEM_SLOT, slot->name,
-				"The replication slot %s retains %" PRIu64 " "
-				"MB of WAL, and slot_keep=%dMB invalidates it. "
-				"To keep the slot, omit slot_keep or raise it.",
-				slot->name, slot->bytes >> 20,
-				config->slot_keep_mb);
-}
-
 enum vouch_error_code overrides_name(struct impact *impact,
 				     const struct vouch_config *config,
 				     const char *appended,
@@ -156,12 +135,12 @@ enum vouch_error_code overrides_name(struct impact *impact,
 		if (setting->is_own ||
 		    (strstr(appended, setting->name) &&
 		     vouch__pg_own_value_wins(
-			     config, setting->name,
+			     setting->name,
 			     value_now(impact, setting->name))) ||
 		    strcmp(setting->name, "unix_socket_directories") == 0 ||
 		    strcmp(setting->name, "port") == 0)
 			continue;
-		pin_name(impact, config, setting);
+		pin_name(impact, setting);
 	}
 	impact_changes(impact, VOUCH_ITEM_SETTING, "primary_conninfo",
 		       WHEN
@@ -174,8 +153,6 @@ enum vouch_error_code overrides_name(struct impact *impact,
 	listed_clients_name(impact, config, list ? list : "");
 	VOUCH_EACH_ITEM (client, &impact->before, VOUCH_ITEM_SYNC_CLIENT)
 		client_name(impact, config, client->name);
-	if (config->has_slot_keep)
-		slots_name(impact, config);
 	return code;
 }
 

@@ -356,7 +356,7 @@ static void successor_examine(struct switchover *it)
 }
 
 /* A logical subscriber loses its position if the new primary lacks its slot. No
- * proof depends on these slots, so the wait ends in a warning. The wait leaves
+ * proof depends on these slots, so the plan lists the loss. The wait leaves
  * half of the remaining time to the other checks. */
 static void slots_await(struct switchover *it)
 {

@@ -96,6 +96,25 @@ int detect_former_slots(struct detection *it)
 	return FOUND;
 }
 
+int detect_slot_limit(struct detection *it)
+{
+	const char *limit = it->snapshot->servers[it->node].slot_limit;
+
+	if (limit[0] == '\0')
+		return NOT_FOUND;
+	say(it,
+	    "max_slot_wal_keep_size is %s on %s, which has replication slots "
+	    "of other clients. A consumer that falls further behind loses its "
+	    "changes. vouch limits its own slots without this setting",
+	    limit, it->name);
+	fix(it,
+	    "On %s, run: psql -p %u -c \"ALTER SYSTEM SET "
+	    "max_slot_wal_keep_size = -1\" -c \"SELECT pg_reload_conf()\". "
+	    "If vouch 0.4.0 has started that server, also run: vouch restart",
+	    it->name, it->snapshot->config->members[it->node].port);
+	return FOUND;
+}
+
 int detect_published_records(struct detection *it)
 {
 	const struct vouch_publications *found =

@@ -595,39 +595,3 @@ int detect_other_manager(struct detection *it)
 	}
 	return reported(it);
 }
-
-/* Returns the limit in MB. A number without a unit counts MB. */
-static double limit_mb(const char *text)
-{
-	static const char units[] = "BkMGT";
-	char *unit;
-	double value = strtod(text, &unit);
-	const char *found;
-
-	unit += strspn(unit, " ");
-	found = *unit ? strchr(units, *unit) : NULL;
-	if (!found)
-		return value;
-	value /= 1 << 20;
-	for (; found > units; found--)
-		value *= 1024;
-	return value;
-}
-
-int detect_pending_slot_limit(struct detection *it)
-{
-	const struct vouch_config *config = it->snapshot->config;
-	const char *own = it->snapshot->slot_limit,
-		   *pinned = it->snapshot->running_slot_limit;
-
-	if (!(limit_mb(own) > limit_mb(pinned) ||
-	      limit_mb(own) < limit_mb(pinned)))
-		return NOT_FOUND;
-	say(it,
-	    VOUCH_PG_SLOT_LIMIT " is %s in the configuration of %s, but the "
-				"server uses %s%s until it is restarted",
-	    own, config->node, pinned,
-	    pinned[strspn(pinned, "0123456789")] ? "" : "MB");
-	fix(it, "vouch restart");
-	return FOUND;
-}

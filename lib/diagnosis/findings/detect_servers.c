@@ -414,7 +414,7 @@ int detect_idle_slot(struct detection *it)
 	if (slot[0]) {
 		say(it,
 		    "the replication slot %s on the standby %s is inactive, "
-		    "and retains WAL there up to the limit slot_keep",
+		    "and retains WAL there",
 		    slot, name);
 		fix(it,
 		    "On %s, run: psql -c \"SELECT "

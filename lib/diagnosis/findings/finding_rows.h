@@ -389,6 +389,7 @@ ROW(detect_pgbackrest, ONCE, CHECK("backup-tool", "P6-S1"), NOTICE)
 
 /* The slots and publications of other programs. */
 ROW(detect_former_slots, EACH_NODE, CHECK("slots", "P6-S1"))
+ROW(detect_slot_limit, EACH_NODE, CHECK("slot-limit", "P6-S1"), WARNING)
 ROW(detect_logical_consumers, PRIMARY, CHECK("consumers", "P6-S1"), WARNING)
 ROW(detect_published_records, ONCE, CHECK("publications", "P6-S3"), WARNING)
 
@@ -419,7 +420,6 @@ ROW(detect_asynchronous_commits, ONCE, CHECK("asynchronous-commits", "P6-S1"),
 ROW(detect_asynchronous_writers, ONCE, CHECK("asynchronous-writers", "P6-S1"))
 ROW(detect_unchecked_writers, ONCE, CHECK("asynchronous-writers", "P6-S1"))
 ROW(detect_other_manager, ONCE, CHECK("other-manager", "P6-A1"))
-ROW(detect_pending_slot_limit, ONCE, CHECK("slot-limit", "P6-S1"), WARNING)
 
 /* Only `vouch status` reports the following rows. */
 ROW(detect_two_write, ONCE, FIRST_LINE(10, "two-primaries"),

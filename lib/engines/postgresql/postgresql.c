@@ -111,6 +111,7 @@ static const struct vouch_engine postgresql = {
 	.is_delayed = vouch__pg_is_delayed,
 	.delay_return = vouch__pg_delay_return,
 	.slots_prepare = vouch__pg_slots_prepare,
+	.slots_release = vouch__pg_slots_release,
 	.histories_copy = vouch__pg_histories_copy,
 	.clients_refuse = vouch__pg_clients_refuse,
 	.clients_admit = vouch__pg_clients_admit,

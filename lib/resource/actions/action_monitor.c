@@ -20,7 +20,7 @@
 #include "resource/parameters.h"
 #include "storage/state_file.h"
 
-enum { HALTED_MS = 3000, PAUSE_MS = 50, ELSEWHERE_MS = 1500 };
+enum { HALTED_MS = 3000, PAUSE_MS = 50, ELSEWHERE_MS = 1500, SLOTS_MS = 2000 };
 
 void agent_monitor_begin(struct agent_run *run)
 {
@@ -226,6 +226,17 @@ static void settings_report(struct agent_run *run)
 		agent_reason("settings: %s", run->local.remarks);
 }
 
+static void slots_release(const struct agent_run *run)
+{
+	const struct vouch_engine *engine = run->agent->engine;
+
+	if (engine->slots_release && run->state != AGENT_WARM)
+		AGENT_WARN(engine->slots_release(
+			run->config, run->local.state != VOUCH_RUN_WRITABLE,
+			run->local.position, agent_within(run->agent, SLOTS_MS),
+			&warning));
+}
+
 /* This is the work that a primary and a standby have in common. Under
  * Pacemaker, the feedback expires when the positions are recorded. */
 void agent_server_review(struct agent_run *run)
@@ -233,6 +244,8 @@ void agent_server_review(struct agent_run *run)
 	if (run->action == AGENT_MONITOR && run->state != AGENT_WARM)
 		agent_commit_watch_keep(run);
 	settings_report(run);
+	if (run->action != AGENT_PROBE)
+		slots_release(run);
 	if (run->action == AGENT_CHECK)
 		agent_feedback_expire(run);
 }

@@ -31,9 +31,9 @@ def logical_slot_stays(c: Cluster) -> None:
     pg.psql(c, node, "select pg_create_logical_replication_slot('orphan', 'pgoutput')")
     trial_steps.switchover(c)
     trial_steps.whole(c, "after the switchover")
-    c.expect(pg.psql(c, node, "select safe_wal_size is not null from pg_replication_slots where slot_name = 'orphan'") == "t",
-             "nothing bounds the log that the slot keeps")
-    c.expect("orphan" in pg.doctor(c, node).get("slots", ""), "vouch doctor does not name the slot that stayed on " + node)
+    c.expect(c.until(lambda: not pg.psql(c, node, "select 1 from pg_replication_slots where slot_name = 'orphan'") or
+                     "orphan" in pg.doctor(c, node).get("slots", ""), pg.PATIENCE_S),
+             "the slot stays on %s, and vouch doctor does not name it" % node)
 
 
 def orphan_dropped(c: Cluster) -> None:
@@ -61,7 +61,7 @@ TRIALS = [
           now="A former primary drops them when it follows another one."),
     Trial("logical-slot-stays-behind", "A logical slot stays on the former primary, where nobody reads it and it retains WAL.",
           logical_slot_stays, orphan_dropped, then=(), source="cloudnative-pg/cloudnative-pg#9969",
-          now="`slot_keep` bounds what it keeps, and `vouch doctor` names it."),
+          now="vouch drops it: at once, or from PostgreSQL 16 on at `slot_keep`."),
     Trial("log-recycled-while-off", "The new primary writes on and recycles its WAL while the former one is off.",
           log_recycled_meanwhile, lambda c: pg.reset(c, "wal_keep_size"), then=(), source="cloudnative-pg/cloudnative-pg#8726",
           now="The new primary retains the WAL for it from the promotion on."),

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file checks the configured data directory and its server before vouch
  * setup, and finds what they need to become a member. */
-#include <sys/statvfs.h>
-
 #include "common/file_system.h"
 #include "common/os/ping.h"
 #include "engines/postgresql/admin/setup.h"
@@ -13,19 +11,17 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
 
-enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 8 };
+enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 6 };
 
 /* clang-format off */
 /*
  * $1: the number of members; $2: the names and hosts of the other members;
- * $3: the members' slots; $4: the limit for slots in MB; $5: true if slot_keep
- * gave that limit; $6: wal_keep_size; $7: the database of vouch's records;
- * $8: the pattern of other tools' slots.
+ * $3: the members' slots; $4: wal_keep_size; $5: the database of vouch's
+ * records; $6: the pattern of other tools' slots.
  */
 #define WITH \
 	"WITH p AS (SELECT $1::int AS members, $2::text[] AS peers," \
-	"  $3::text[] AS own_slots, $4::bigint AS limit_mb, $5::bool AS is_fixed," \
-	"  $6::text AS wal_keep, $7::name AS database)," \
+	"  $3::text[] AS own_slots, $4::text AS wal_keep, $5::name AS database)," \
 	/* Physical standbys that are members, or will be. */ \
 	" peer AS (SELECT pid FROM pg_stat_replication, p" \
 	"  WHERE (host(client_addr) = ANY (peers)" \
@@ -37,7 +33,7 @@ enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 8 };
 	" slot AS (SELECT s.*, greatest(0, CASE WHEN pg_is_in_recovery()" \
 	"   THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END" \
 	"   - restart_lsn) AS bytes, slot_type = 'physical' AND CASE WHEN active" \
-	"   THEN active_pid IN (TABLE peer) ELSE slot_name ~ $8::text" \
+	"   THEN active_pid IN (TABLE peer) ELSE slot_name ~ $6::text" \
 	"    OR slot_name::text IN" \
 	"    (SELECT translate(lower(unnest(peers)), '-.', '__')) END AS is_former" \
 	"  FROM pg_replication_slots s, p WHERE NOT temporary" \
@@ -55,9 +51,6 @@ enum { WAL_KEEP_MB = 1024, KEEP_MIN_MB = 32, PARAMETERS = 8 };
 	"  ('max_wal_senders', (senders + 12)::text, true)," \
 	"  ('max_replication_slots', (slots + 10)::text, true)," \
 	"  ('wal_keep_size', wal_keep, false)," \
-	"  ('max_slot_wal_keep_size', CASE WHEN NOT is_fixed AND EXISTS (SELECT" \
-	"    FROM slot WHERE NOT is_former OR bytes > limit_mb * 1048576 / 4)" \
-	"   THEN '-1' ELSE limit_mb || 'MB' END, false)," \
 	"  ('wal_log_hints', 'on', false)) w(name, value, is_urgent)" \
 	"  JOIN pg_settings USING (name) WHERE CASE name" \
 	"  WHEN 'listen_addresses' THEN source = 'command line'" \
@@ -158,17 +151,6 @@ static const char findings_question[] = WITH
 
 enum { LACKING, CARRIED, GIVEN, OVERRULED, URGENT };
 
-uint64_t vouch__pg_wal_room_mb(const struct vouch_config *config)
-{
-	char path[PATH_MAX];
-	struct statvfs disk;
-
-	VOUCH_PG_JOIN(path, config->pgdata, "/pg_wal");
-	return statvfs(path, &disk) == 0 && disk.f_blocks > 0
-		       ? (uint64_t)disk.f_bavail * disk.f_frsize >> 20
-		       : UINT64_MAX;
-}
-
 /* WAL that vouch has the server keep must not fill a small disk. */
 static int fitting_mb(int wanted_mb, uint64_t room_mb)
 {
@@ -210,26 +192,16 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 {
 	const uint64_t room_mb = vouch__pg_wal_room_mb(config);
 	const int keep_mb = fitting_mb(WAL_KEEP_MB, room_mb / 4);
-	char count[16], limit[16], keep[16] = "1GB";
+	char count[16], keep[16] = "1GB";
 	char former[VOUCH_PG_PATTERN_SIZE];
 	VOUCH_OWNED_TEXT(peers) = peers_make(config);
 	VOUCH_OWNED_TEXT(slots) = slots_make(config);
-	const char *const values[PARAMETERS] = { count,
-						 peers,
-						 slots,
-						 limit,
-						 config->has_slot_keep ? "t"
-								       : "f",
-						 keep,
-						 config->database,
-						 former };
+	const char *const values[PARAMETERS] = {
+		count, peers, slots, keep, config->database, former
+	};
 
 	vouch__pg_former_slots_pattern(config, former);
 	VOUCH_PRINT(count, "%u", config->member_count);
-	VOUCH_PRINT(limit, "%d",
-		    config->has_slot_keep
-			    ? config->slot_keep_mb
-			    : fitting_mb(config->slot_keep_mb, room_mb / 2));
 	if (keep_mb < WAL_KEEP_MB)
 		VOUCH_PRINT(keep, "%dMB", keep_mb);
 	*result = NULL;

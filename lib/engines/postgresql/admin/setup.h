@@ -201,8 +201,6 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_findings_list(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	struct vouch_inventory *found, struct vouch_error *error);
 
-/* The free space for WAL, in MB. Returns UINT64_MAX if it is unknown. */
-uint64_t vouch__pg_wal_room_mb(const struct vouch_config *config);
 /* CREATE DATABASE for config->database. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_database_make(const struct vouch_config *config,

@@ -32,6 +32,8 @@ struct vouch_server {
 	char stalling_slots[VOUCH_LIST_SIZE];
 	char idle_slot[VOUCH_NAME_SIZE]; /* the first unused slot that retains
 					    WAL */
+	/* max_slot_wal_keep_size, unless it is -1 or there is no such slot. */
+	char slot_limit[VOUCH_NAME_SIZE];
 	char archive_mode[VOUCH_NAME_SIZE];
 	char wal_level[VOUCH_NAME_SIZE];
 	char ssl[VOUCH_NAME_SIZE];

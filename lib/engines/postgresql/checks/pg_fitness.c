@@ -44,8 +44,11 @@ static const char question[] =
 		"current_user") " FROM pg_stat_get_archiver() a";
 
 /* The first three columns list logical slots, failover slots and physical
- * slots. On a standby, the failover slots are the synchronized copies. */
+ * slots. On a standby, the failover slots are the synchronized copies. The last
+ * column is the limit for these slots. */
 #define SLOTS_OF_OTHERS                                                        \
+	", CASE WHEN bool_or(slot_name <> 'pg_conflict_detection') THEN"       \
+	" nullif(current_setting('max_slot_wal_keep_size'), '-1') END"         \
 	" FROM pg_replication_slots WHERE NOT temporary"                       \
 	" AND NOT " VOUCH_PG_IS_OWN_SLOT
 
@@ -126,6 +129,8 @@ static void slots_ask(PGconn *connection, struct vouch_deadline deadline,
 	list_read(result, 2, server->physical_slots);
 	list_read(result, 4, server->stalling_slots);
 	(void)vouch__pg_value_text(result, 0, 3, server->idle_slot,
+				   VOUCH_NAME_SIZE);
+	(void)vouch__pg_value_text(result, 0, 5, server->slot_limit,
 				   VOUCH_NAME_SIZE);
 }
 

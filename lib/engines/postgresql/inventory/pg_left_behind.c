@@ -40,12 +40,18 @@ static const char databases_sql[] =
 	" AND (pg_is_in_recovery() OR (pg_stat_file(left(f, -5), true)).size > 0)"
 	" ORDER BY 1";
 
-/* A copy of a failover slot is of use once it is no longer temporary. */
+/* A copy of a failover slot is of use once it is no longer temporary. Before
+ * version 16, a standby's logical slot is dropped. */
+enum { NAME, TYPE, IS_FORMER, DECODES, CONFIRMED };
 static const char slots_sql[] =
-	"SELECT slot_name, slot_type, " VOUCH_PG_IS_FORMER_SLOT
+	"SELECT slot_name, slot_type, " VOUCH_PG_IS_FORMER_SLOT ","
+	" concat_ws(' ', datoid, plugin), confirmed_flush_lsn - '0/0'"
 	" FROM pg_replication_slots WHERE NOT temporary"
 	" AND wal_status IS DISTINCT FROM 'lost'"
 	" AND NOT " VOUCH_PG_IS_OWN_SLOT
+	" AND (slot_type = 'physical' OR NOT pg_is_in_recovery()"
+	"  OR current_setting('server_version_num')::int >= 160000"
+	"  OR " VOUCH_PG_SYNCHRONIZES_BY_EXTENSION ")"
 	" AND slot_name <> 'pg_conflict_detection' ORDER BY 1";
 /* clang-format on */
 
@@ -188,11 +194,22 @@ static void unlogged_list(const struct listing *it)
 	it->left->is_listed[VOUCH_ITEM_UNLOGGED] = is_complete || result;
 }
 
-static int has_slot(const PGresult *slots, const char *name)
+/* A logical slot of the same name replaces the primary's only if it decodes the
+ * same changes, and skips none of them. */
+static int has_slot(const PGresult *slots, const PGresult *primary, int at)
 {
-	for (int row = 0; slots && row < PQntuples(slots); row++)
-		if (strcmp(PQgetvalue(slots, row, 0), name) == 0)
-			return 1;
+	uint64_t needed = 0, confirmed = 0;
+
+	(void)vouch__pg_value_u64(primary, at, CONFIRMED, &needed);
+	for (int row = 0; slots && row < PQntuples(slots); row++) {
+		if (strcmp(PQgetvalue(slots, row, NAME),
+			   PQgetvalue(primary, at, NAME)) != 0)
+			continue;
+		(void)vouch__pg_value_u64(slots, row, CONFIRMED, &confirmed);
+		return confirmed <= needed &&
+		       strcmp(PQgetvalue(slots, row, DECODES),
+			      PQgetvalue(primary, at, DECODES)) == 0;
+	}
 	return 0;
 }
 
@@ -208,16 +225,15 @@ static void slots_list(const struct listing *it)
 	if (!VOUCH_FITS(sql, slots_sql, former))
 		return;
 	target = member_connect(it, it->handover->to);
-	here = ask(it, it->primary, sql);
+	/* In this order, a synchronized slot is never ahead. */
 	there = ask(it, target, sql);
-	for (int row = 0; here && row < PQntuples(here); row++) {
-		const char *name = PQgetvalue(here, row, 0);
-
-		if (vouch__pg_value_answer(here, row, 2) == VOUCH_NO &&
-		    !has_slot(there, name))
-			vouch__inventory_add(it->left, VOUCH_ITEM_SLOT, name,
-					     PQgetvalue(here, row, 1), NULL);
-	}
+	here = ask(it, it->primary, sql);
+	for (int row = 0; here && row < PQntuples(here); row++)
+		if (vouch__pg_value_answer(here, row, IS_FORMER) == VOUCH_NO &&
+		    !has_slot(there, here, row))
+			vouch__inventory_add(it->left, VOUCH_ITEM_SLOT,
+					     PQgetvalue(here, row, NAME),
+					     PQgetvalue(here, row, TYPE), NULL);
 	it->left->is_listed[VOUCH_ITEM_SLOT] = here != NULL;
 }
 

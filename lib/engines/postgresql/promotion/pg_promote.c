@@ -193,6 +193,10 @@ static enum vouch_error_code finish(const struct vouch_config *config,
 	code = segment_leave(connection, deadline, error);
 	/* Whatever came of it: nobody's restart may be a primary. */
 	flag = vouch__pg_file_ensure(config, "standby.signal", &flag_error);
+	/* Not every promotion can query the server beforehand. */
+	if (code == VOUCH_OK)
+		code = vouch__pg_stale_slots_drop(config, connection, deadline,
+						  error);
 	if (code == VOUCH_OK)
 		code = result_verify(config, connection, from_timeline, deadline,
 				     timeline, start_lsn, error);
@@ -313,6 +317,8 @@ static enum vouch_error_code promote(const struct vouch_config *config, int log,
 
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));
+	VOUCH_TRY(vouch__pg_stale_slots_drop(config, connection, deadline,
+					     error));
 	vouch__pg_slots_expect(config, connection, deadline);
 	vouch__pg_last_segment_keep(config, connection, from_timeline, deadline);
 	vouch__pg_summarizer_bypass(config, connection, deadline);

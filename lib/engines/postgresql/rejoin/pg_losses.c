@@ -5,10 +5,10 @@
 #include <glob.h>
 #include <sys/stat.h>
 
-#include "common/crc32c.h"
 #include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
+#include "engines/postgresql/datadir/slot_state.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
@@ -75,52 +75,6 @@ enum vouch_error_code vouch__pg_mount_check(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
-/* The beginning of pg_replslot/NAME/state, in PostgreSQL 14 and later. */
-struct slot_state {
-	uint32_t magic, checksum, version, length;
-	char name[64];
-	uint32_t database, persistency, xmin, catalog_xmin;
-	uint64_t restart_lsn;
-	/* Up to 15 this is a WAL position of 64 bits; not 0 either way. */
-	uint32_t invalidated, invalidated_rest;
-	uint64_t confirmed_flush;
-};
-
-enum { SLOT_MAGIC = 0x1051CA1, PERSISTENT = 0, SLOT_ROOM = 1024 };
-
-/* The file of a new physical slot has only zeros after the name. */
-union slot_file {
-	struct slot_state state;
-	char bytes[SLOT_ROOM];
-};
-
-enum {
-	HEADER_SIZE = offsetof(struct slot_state, name),
-	CHECKED_FROM = offsetof(struct slot_state, version),
-};
-
-static uint32_t checksum_of(const union slot_file *file)
-{
-	return vouch__crc32c(0, file->bytes + CHECKED_FROM,
-			     HEADER_SIZE - CHECKED_FROM + file->state.length);
-}
-
-/* A corrupt file may be the reason for the re-clone. */
-static int state_read(const struct vouch_config *config, const char *name,
-		      union slot_file *file)
-{
-	char path[NAME_MAX + 32];
-	size_t length;
-
-	return VOUCH_FITS(path, "pg_replslot/%s/state", name) &&
-	       vouch__pg_file_read(config, path, file, sizeof(*file), &length,
-				   VOUCH_IGNORED) == VOUCH_OK &&
-	       length >= sizeof(file->state) &&
-	       file->state.magic == SLOT_MAGIC &&
-	       file->state.length == length - HEADER_SIZE &&
-	       file->state.checksum == checksum_of(file);
-}
-
 /* Returns why the slot is of no use already, or NULL. A state that cannot be
  * read proves nothing. */
 static const char *uselessness_of(const struct vouch_config *config,
@@ -128,9 +82,9 @@ static const char *uselessness_of(const struct vouch_config *config,
 {
 	union slot_file file;
 
-	if (!state_read(config, name, &file))
+	if (!vouch__pg_slot_read(config, name, &file))
 		return NULL;
-	if (file.state.persistency != PERSISTENT)
+	if (file.state.persistency != SLOT_PERSISTENT)
 		return "The slot is temporary.";
 	if (file.state.invalidated != 0)
 		return "The slot was already invalidated.";
@@ -142,21 +96,12 @@ static const char *uselessness_of(const struct vouch_config *config,
 	return NULL;
 }
 
-/* This is the pattern of VOUCH_PG_IS_OWN_SLOT. */
-static int has_own_prefix(const char *name)
-{
-	if (!vouch__starts_with(name, "vouch"))
-		return 0;
-	name += strlen("vouch");
-	return name[strspn(name, "0123456789")] == '_';
-}
-
 /* A name with a dot is a slot that is being created or dropped. */
 static int is_users(const char *name)
 {
 	return !strchr(name, '.') && strcmp(name, VOUCH_PG_TURN_SLOT) != 0 &&
 	       strcmp(name, "pg_conflict_detection") != 0 &&
-	       !has_own_prefix(name);
+	       !vouch__pg_slot_is_own(name);
 }
 
 static enum vouch_error_code slots_query(const struct vouch_config *config,
@@ -226,9 +171,9 @@ void vouch__pg_kept_slots_list(const struct vouch_config *config,
 	VOUCH_PG_JOIN(path, config->pgdata, "/pg_replslot");
 	VOUCH_EACH_ENTRY (entry, path)
 		if (major != 0 && is_users(entry->d_name) &&
-		    state_read(config, entry->d_name, &file) &&
+		    vouch__pg_slot_read(config, entry->d_name, &file) &&
 		    file.state.database == 0 &&
-		    file.state.persistency == PERSISTENT &&
+		    file.state.persistency == SLOT_PERSISTENT &&
 		    VOUCH_FITS(format, "%d %u %u", major, file.state.version,
 			       file.state.length))
 			vouch__inventory_add(slots, VOUCH_ITEM_SLOT,
@@ -249,12 +194,12 @@ enum vouch_error_code vouch__pg_slot_restore(const struct vouch_config *config,
 	if (sscanf(format, "%d %u %u", &major, &state->version,
 		   &state->length) != 3 ||
 	    major != major_of(config) ||
-	    state->length > SLOT_ROOM - HEADER_SIZE)
+	    state->length > SLOT_ROOM - SLOT_HEADER_SIZE)
 		return VOUCH_OK;
 	VOUCH_TRY(VOUCH_BUILD(state->name, error, "%s", name));
 	state->magic = SLOT_MAGIC;
-	state->checksum = checksum_of(&file);
-	size = HEADER_SIZE + state->length;
+	state->checksum = vouch__pg_slot_checksum(&file);
+	size = SLOT_HEADER_SIZE + state->length;
 	VOUCH_TRY(VOUCH_BUILD(directory, error, "%s/pg_replslot/%s",
 			      config->pgdata, name));
 	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/state", directory));

@@ -256,8 +256,12 @@ void vouch__pg_slots_prepare(const struct vouch_config *config,
 	VOUCH_PG_POOLED(connection, config, NULL);
 
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
-				VOUCH_IGNORED) == VOUCH_OK)
-		vouch__pg_slots_expect(config, connection, deadline);
+				VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	/* The promotion repeats this, but behind a guard only afterwards. */
+	(void)!vouch__pg_stale_slots_drop(config, connection, deadline,
+					  VOUCH_IGNORED);
+	vouch__pg_slots_expect(config, connection, deadline);
 }
 
 void vouch__pg_slots_leave(const struct vouch_config *config,

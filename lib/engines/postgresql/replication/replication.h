@@ -122,8 +122,7 @@ enum vouch_answer vouch__pg_relays(const struct vouch_config *config,
  * Each member has a replication slot on the server that it follows. A slot
  * serves one connection at a time. So a new connection waits until the
  * member's old one is closed, and no member acknowledges twice (P6-S1). The
- * slot also retains WAL for an offline standby, up to
- * max_slot_wal_keep_size.
+ * slot also retains WAL for an offline standby, up to slot_keep.
  */
 
 #define VOUCH_PG_SLOT_PREFIX "vouch_"
@@ -196,6 +195,22 @@ VOUCH_PG_IMPLEMENTS(slots_prepare) vouch__pg_slots_prepare;
  * follows another one. Errors are ignored. The connection must be local. */
 void vouch__pg_slots_leave(const struct vouch_config *config,
 			   PGconn *connection, struct vouch_deadline deadline);
+
+/* Drops vouch's slots beyond slot_keep, and those that a promotion of another
+ * node has stranded here. `position` is the end of this server's WAL. */
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(slots_release) vouch__pg_slots_release;
+/* Drops the logical slots that may have missed a cleanup of the catalogs, which
+ * PostgreSQL 14 and 15 do not notice. The connection must be local. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_stale_slots_drop(const struct vouch_config *config,
+			   PGconn *connection, struct vouch_deadline deadline,
+			   struct vouch_error *error);
+/* In a query: pg_failover_slots keeps a standby's logical slots valid. */
+#define VOUCH_PG_SYNCHRONIZES_BY_EXTENSION                                     \
+	"(current_setting('pg_failover_slots.drop_extra_slots', true)"         \
+	" IS NOT NULL)"
+/* Returns the free space for WAL, or UINT64_MAX if it is unknown. */
+uint64_t vouch__pg_wal_room_mb(const struct vouch_config *config);
 
 /* Lets only one member restart at a time, so that readers find the others.
  * The turn lasts as long as an open session on the primary. VOUCH_E_BUSY

@@ -389,35 +389,10 @@ int vouch__pg_is_configured(const struct vouch_config *config, const char *name)
 	return beginning[0] != '\0';
 }
 
-/* Returns true if the server has a slot that is not vouch's, and its last start
- * had no limit on the command line. That slot may need any amount of WAL. */
-static int has_unlimited_slot(const struct vouch_config *config)
-{
-	static const char key[] = VOUCH_PG_SLOT_LIMIT "=";
-	char path[PATH_MAX];
-	VOUCH_OWNED_TEXT(options) = NULL;
-	const char *limit;
-	int has = 0;
-
-	VOUCH_PG_JOIN(path, config->pgdata, "/postmaster.opts");
-	options = vouch__whole_read(path);
-	limit = options ? strstr(options, key) : NULL;
-	if (limit && isdigit((unsigned char)limit[strlen(key)]))
-		return 0;
-	VOUCH_PG_JOIN(path, config->pgdata, "/pg_replslot");
-	VOUCH_EACH_ENTRY (entry, path)
-		has |= entry->d_name[0] != '.' &&
-		       !vouch__starts_with(entry->d_name, "vouch");
-	return has;
-}
-
-int vouch__pg_own_value_wins(const struct vouch_config *config,
-			     const char *name, const char *value)
+int vouch__pg_own_value_wins(const char *name, const char *value)
 {
 	if (strcmp(name, "synchronous_commit") == 0)
 		return !value || strcasecmp(value, "remote_apply") == 0;
-	if (strcmp(name, VOUCH_PG_SLOT_LIMIT) == 0)
-		return !config->has_slot_keep;
 	/* It also applies to the apply workers of subscriptions. */
 	return strcmp(name, "wal_receiver_timeout") == 0;
 }
@@ -425,13 +400,9 @@ int vouch__pg_own_value_wins(const struct vouch_config *config,
 static int winner_find(const struct vouch_config *config, const char *name,
 		       char value[VOUCH_NAME_SIZE])
 {
-	if (!vouch__pg_own_value_wins(config, name, NULL))
-		return 0;
-	if (vouch__pg_own_value(config, name, value))
-		return vouch__pg_own_value_wins(config, name, value);
-	strcpy(value, "-1");
-	return strcmp(name, VOUCH_PG_SLOT_LIMIT) == 0 &&
-	       has_unlimited_slot(config);
+	return vouch__pg_own_value_wins(name, NULL) &&
+	       vouch__pg_own_value(config, name, value) &&
+	       vouch__pg_own_value_wins(name, value);
 }
 
 void vouch__pg_settings_keep_own(const struct vouch_config *config,

@@ -415,11 +415,6 @@ static enum vouch_error_code config_check(const struct vouch_config *config,
 		return vouch__error_set(error, VOUCH_E_CONFIG,
 					"this node (%s) is not a member",
 					config->node);
-	if (config->slot_keep_mb < 1)
-		return vouch__error_set(error, VOUCH_E_CONFIG,
-					"slot_keep must be at least 1 MB, to "
-					"limit the WAL that replication slots "
-					"retain");
 	if (config->member_count > VOUCH_NODES_MAX || config->k < 0 ||
 	    (uint32_t)config->k >= config->member_count)
 		return vouch__error_set(error, VOUCH_E_CONFIG,
@@ -442,7 +437,7 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 					      struct vouch_error *error)
 {
 	struct vouch_pg_setting *name;
-	char port[8], slot_keep[16], slot[VOUCH_NAME_SIZE];
+	char port[8], slot[VOUCH_NAME_SIZE];
 	enum vouch_error_code code = VOUCH_OK;
 
 	memset(settings, 0, sizeof(*settings));
@@ -464,13 +459,6 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 	name->only_start = 1;
 	if (code == VOUCH_OK)
 		code = fixed_add(config, settings, error);
-	/* Slots that others made keep the log on whatever this node becomes,
-	 * for readers that may never come back. So there is a limit, unless the
-	 * administrator has chosen otherwise (pg_configured.c). */
-	snprintf(slot_keep, sizeof(slot_keep), "%d", config->slot_keep_mb);
-	/* Another bound is for the next start, and no reason to refuse this server. */
-	add(settings, "max_slot_wal_keep_size", strdup(slot_keep))->any_value =
-		incarnation == NULL;
 	VOUCH_PRINT(port, "%u",
 		    vouch__config_member(config, config->node)->port);
 	add(settings, "port", strdup(port))->only_start = 1;

@@ -127,8 +127,6 @@ vouch__pg_member_stems(const struct vouch_config *config);
  * in the configuration files takes effect at the next start.
  */
 
-#define VOUCH_PG_SLOT_LIMIT "max_slot_wal_keep_size"
-
 /* Returns true if postgresql.conf, a file that it includes, or
  * postgresql.auto.conf sets the setting, and copies the last value. Unlike
  * "postgres -C", this distinguishes a chosen value from the default, and it
@@ -140,8 +138,7 @@ int vouch__pg_own_value(const struct vouch_config *config, const char *name,
 int vouch__pg_own_text(const struct vouch_config *config, const char *name,
 		       char *text, size_t size);
 /* Returns true if this value wins over vouch's. With NULL: if any value can. */
-int vouch__pg_own_value_wins(const struct vouch_config *config,
-			     const char *name, const char *value);
+int vouch__pg_own_value_wins(const char *name, const char *value);
 /* Replaces vouch's values by the administrator's where those win. */
 void vouch__pg_settings_keep_own(const struct vouch_config *config,
 				 struct vouch_pg_settings *settings);

@@ -20,7 +20,7 @@ RESERVED = re.compile("port|cluster_name|synchronous_standby_names|wal_retrieve_
                       "restart_after_crash|fsync|full_page_writes|data_sync_retry|hot_standby|promote_trigger_file|recovery_target.*|"
                       r"data_directory|(config|hba|ident)_file|include(_dir|_if_exists)?|vouch\..*")
 # vouch passes these settings on the server's command line, so vouch reload does not list them.
-READ_AT_START = re.compile("^(?:unix_socket_directories|max_slot_wal_keep_size|synchronous_commit|wal_receiver_timeout|"
+READ_AT_START = re.compile("^(?:unix_socket_directories|synchronous_commit|wal_receiver_timeout|"
                            "shared_preload_libraries) = .*", re.M)
 
 
