@@ -369,9 +369,7 @@ enum vouch_error_code vouch__declare_down(struct vouch_call *call,
 		list, .introduce = down_introduce, .recheck = all_check
 	};
 	VOUCH_LOCAL(struct override, it);
-	/* In a script, the option and the reason are the confirmation. */
-	struct vouch_steps steps = { call, .error = &it->error,
-				     .is_confirmed = !call->ask };
+	struct vouch_steps steps = { call, .error = &it->error };
 	enum vouch_error_code code;
 
 	it->call = call;

@@ -53,8 +53,9 @@ def primary_and_board(report):
         declined = answer(it, node, command, {b"to continue: ": "no"})
         report.check("declared down: a dry run and a declined plan change nothing", "is-managed=false" in plan and
                      declined.returncode != 0 and configuration(it) == before and not is_confirmed(it), plan + declined.stdout)
+        refuses(report, it, "n1", "add --yes")
 
-        it.on(node, "sh", "-c", "%s 2>/tmp/progress & until grep -q 'step 2' /tmp/progress; do kill -0 $! || exit; sleep 0.1; done; "
+        it.on(node, "sh", "-c", "%s --yes 2>/tmp/progress & until grep -q 'step 2' /tmp/progress; do kill -0 $! || exit; sleep 0.1; done; "
               "kill -9 $!" % command, timeout=300)
         report.check("declared down: the fencer keeps the device after an interruption", is_confirmed(it) and
                      "vouch-down-fence-n1" in configuration(it) and
@@ -64,7 +65,8 @@ def primary_and_board(report):
         print("# " + said.splitlines()[0], flush=True)
         report.check("declared down: status names a fencing that is still pending",
                      "Pending Fencing" not in still or "pending fencing of n1" in said, said)
-        done = it.on(node, "sh", "-c", manual.command("troubleshooting.md", "Declare a node down", "vouch assert-down"), timeout=300)
+        done = it.on(node, "sh", "-c", manual.command("troubleshooting.md", "Declare a node down", "vouch assert-down") + " --yes",
+                     timeout=300)
         report.check("declared down: the repeated command ends with a primary", "%s is the primary" % it.promoted() in done.stdout, done)
         report.check("declared down: the fence devices are as before",
                      it.on("n2", "cibadmin", "--query", "--scope", "resources").stdout == devices, configuration(it))

@@ -75,4 +75,7 @@ def test_failed_fencing(cluster, report):
         verdicts = [cluster.asked(standby)[1] for standby in ("n2", "n3")]
         report.check("no standby may be promoted while n1 is not fenced",
                      not cluster.promoted() and all(verdict["rule"] == 360 for verdict in verdicts), [one["why"] for one in verdicts])
-        report.command("the advised command ends with a primary", vouch(cluster, "n2", *DECLARE.split()[1:]), prints="is the primary")
+        done = vouch(cluster, "n2", *DECLARE.split()[1:])
+        report.check("without a terminal, the fencing is not confirmed without --yes", done.returncode != 0 and "add --yes" in done.stderr and
+                     "UNCLEAN" in cluster.on("n2", "crm_mon", "-1").stdout and cluster.asked("n2")[1]["rule"] == 360, done.stderr)
+        report.command("the advised command ends with a primary", vouch(cluster, "n2", *DECLARE.split()[1:], "--yes"), prints="is the primary")

@@ -121,7 +121,7 @@ def tasks(report: Report) -> None:
             part(report, it)
         it.run("power", "off", "n1")
         it.wait_for("n1 is fenced", lambda: "n1" not in it.on("n2", "crm_node", "--partition").stdout.split())
-        says(report, it, "n2", command("fencing.md", "When fencing has failed", "vouch assert-down"), "n1")
+        says(report, it, "n2", command("fencing.md", "When fencing has failed", "vouch assert-down") + " --yes", "n1")
 
 
 if __name__ == "__main__":

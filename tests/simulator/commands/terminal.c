@@ -294,6 +294,8 @@ static void vouch_line_run(int node, const char *line)
 	const char *reason = strstr(line, " --reason");
 	const int signs =
 		strstr(line, "accept-loss") || strstr(line, "bootstrap");
+	const int confirms =
+		signs || strstr(line, "rejoin") || strstr(line, "--fenced");
 	char words[VOUCH_COMMAND_SIZE];
 
 	/* The operator learns nothing from these. */
@@ -301,8 +303,7 @@ static void vouch_line_run(int node, const char *line)
 		return;
 	if (strcmp(line, "accept-loss") == 0)
 		advice_loss_check(node);
-	VOUCH_PRINT(words, "%s%s%s", line,
-		    signs || strstr(line, "rejoin") ? " --yes" : "",
+	VOUCH_PRINT(words, "%s%s%s", line, confirms ? " --yes" : "",
 		    signs && !reason ? REASON : "");
 	vouch_run(node, words);
 }
