@@ -41,7 +41,13 @@ def test_power_failure_and_rejoin(cluster, report):
     await_status(cluster, report, new, new + " is the primary, but no failover is possible now: n1 is offline.")
     cluster.run("power", "on", "n1")
     await_status(cluster, report, "n1", "vouch rejoin")
+    constraint = ("crm_resource", "--resource", "pgsql-clone", "--node", "n1")
+    cluster.on(new, *constraint, "--ban", "--promoted")
     done = vouch(cluster, "n1", "--quiet", "--yes", "--output-as=json", "--discard=unlogged-tables", "rejoin")
+    left = cluster.on(new, "cibadmin", "--query", "--scope=constraints").stdout
+    report.check("the rejoin removes its own ban, and not the administrator's", "cli-ban-pgsql-clone-on-n1" in left and
+                 "vouch-rejoin" not in left, left)
+    cluster.on(new, *constraint, "--clear")
     if report.command("vouch rejoin succeeds", done):
         result = json.loads(done.stdout)
         report.check("n1 is rewound, and its commits are counted", result["how"] == "rewind" and result["discarded_commits"] >= 6, result)

@@ -10,23 +10,6 @@
 
 enum { FIRST_PAUSE_MS = 1000, REST_MS = 15000, LAST_PAUSE_MS = 3600000 };
 
-/* The rejoin ends with crm_resource --clear, which would remove such a ban. */
-static enum vouch_error_code ban_check(struct rejoin_run *it)
-{
-	VOUCH_LOCAL(struct vouch_resource_state, resource);
-
-	VOUCH_TRY(VOUCH_CLUSTER(it, resource_observe,
-				vouch__deadline_in(REJOIN_QUERY_MS), resource));
-	VOUCH_EACH (node, resource->nodes, resource->count)
-		if (strcmp(node->name, it->config->node) == 0 &&
-		    vouch__starts_with(node->obstacle.name, "cli-"))
-			return VOUCH_FAIL(
-				it, STATE,
-				"a rejoin would remove the constraint %s",
-				node->obstacle.name);
-	return VOUCH_OK;
-}
-
 static enum vouch_error_code room_check(struct rejoin_run *it)
 {
 	if (!rejoin_gives_up_copy(it) || it->standby)
@@ -45,18 +28,17 @@ enum vouch_error_code rejoin_policy_check(struct rejoin_run *it)
 	if (it->facts.cut_off != VOUCH_NO &&
 	    vouch__rejoin_is_by_policy(it->config))
 		return VOUCH_OK;
+	VOUCH_TRY(room_check(it));
 	if (impact_confirm(&it->impact, it->call, &it->error) != VOUCH_OK)
 		return VOUCH_FAIL(
 			it, STATE,
 			"a rejoin would also destroy replication slots or "
 			"files. To list them, run: vouch rejoin --dry-run");
-	VOUCH_TRY(room_check(it));
 	it->permit.kind = VOUCH_KIND_REJOIN;
 	it->permit.system_id = it->directory.system_id;
 	VOUCH_TRY(rejoin_epoch_find(it));
-	VOUCH_TRY(vouch__policy_request(&it->context, &it->permit,
-					it->call->dry_run, &it->error));
-	return it->call->dry_run ? ban_check(it) : VOUCH_OK;
+	return vouch__policy_request(&it->context, &it->permit,
+				     it->call->dry_run, &it->error);
 }
 
 void rejoin_policy_record(const struct rejoin_run *it)

@@ -111,7 +111,7 @@ static enum vouch_error_code old_constraint_write(const struct command *command,
 				error);
 }
 
-/* The id of crm_resource would collide with the ban of a rejoin. */
+/* The id of crm_resource would collide with an operator's ban. */
 static enum vouch_error_code own_ban_write(const struct command *command,
 					   const char *clone,
 					   struct vouch_error *error)
@@ -378,6 +378,44 @@ vouch__pacemaker_parameter_set(struct vouch_cluster *cluster,
 	return command_run(cluster, command, deadline, error);
 }
 
+/* crm_resource has one id for all bans of a node, and --clear also removes a
+ * move. So a node that bans itself for a rejoin uses an id of its own, and
+ * lifting the ban of a new member spares a ban of the promoted role. */
+static enum vouch_error_code bar_work(const void *input, void *output,
+				      struct vouch_deadline deadline,
+				      struct vouch_error *error)
+{
+	const struct command *command = input;
+	const int is_own = strcmp(command->node, command->cluster->node) == 0;
+	struct target target = { 0 };
+	char id[2 * VOUCH_RESOURCE_ID_SIZE], text[16 * VOUCH_RESOURCE_ID_SIZE];
+
+	(void)output;
+	VOUCH_TRY(vouch__cib_ask_once(clone_read, command->cluster, &target,
+				      deadline, error));
+	VOUCH_TRY(VOUCH_BUILD(id, error, "%s-%s-on-%s",
+			      is_own ? "vouch-rejoin" : "cli-ban", target.id,
+			      command->node));
+	if (strcmp(command->verb, "--ban") != 0) {
+		VOUCH_TRY(VOUCH_BUILD(text, error,
+				      "//rsc_location[@id='%s'][not(@role="
+				      "'Promoted' or @role='Master')]",
+				      id));
+		return vouch__cluster_tool_run_accepting(
+			VOUCH_LIST(VOUCH_CIBADMIN, "--delete", "--xpath", text),
+			CRM_EX_NOSUCH, command->failure, error);
+	}
+	VOUCH_TRY(VOUCH_BUILD(text, error,
+			      "<constraints><rsc_location id='%s' rsc='%s' "
+			      "role='Started' node='%s' score='-INFINITY'/>"
+			      "</constraints>",
+			      id, target.id, command->node));
+	return vouch__cluster_tool_run(VOUCH_LIST(VOUCH_CIBADMIN, "--modify",
+						  "--scope=constraints",
+						  "--xml-text", text),
+				       command->failure, error);
+}
+
 enum vouch_error_code vouch__pacemaker_node_bar(struct vouch_cluster *cluster,
 						struct vouch_deadline deadline,
 						const char *node, int bar,
@@ -393,15 +431,16 @@ enum vouch_error_code vouch__pacemaker_node_bar(struct vouch_cluster *cluster,
 		what,
 		"could not change the location constraint of the database",
 		bar ? "--ban" : "--clear",
-		.is_for_clone = 1,
 		.node = node,
+		.cluster = cluster,
 	};
+	const struct vouch_job job = { what, .work = bar_work };
 
 	/* The cleanup comes first, while nothing runs there: Pacemaker's
 	 * controller fails and restarts when a start meets a cleanup. */
 	if (!bar)
 		VOUCH_TRY(command_run(cluster, forget, deadline, error));
-	return command_run(cluster, change, deadline, error);
+	return vouch__job_run(cluster, &job, &change, NULL, deadline, error);
 }
 
 /* --- a switchover --------------------------------------------------------- */
