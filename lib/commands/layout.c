@@ -10,6 +10,7 @@
 #include "common/json.h"
 #include "common/os/paths.h"
 #include "engines/engine_admin.h"
+#include "engines/postgresql/files/draft.h"
 #include "storage/state_files.h"
 
 enum { STATE_PATH_SIZE = VOUCH_PATH_SIZE + 96 };
@@ -74,7 +75,8 @@ int layout_is_data(const char *name)
 					    "vouch.*",
 					    "lost+found" };
 
-	if (vouch__path_below(name, "base/pgsql_tmp"))
+	if (vouch__path_below(name, "base/pgsql_tmp") ||
+	    vouch__pg_is_foreign(name))
 		return 0;
 	for (size_t i = 0; i < VOUCH_COUNT(data); i++)
 		if (fnmatch(data[i], name, FNM_LEADING_DIR) == 0)

@@ -263,8 +263,9 @@ enum ocf_exitcode agent_reclone(struct agent *agent)
 	const pid_t child = agent_command_start(
 		agent,
 		VOUCH_LIST(VOUCH_BINDIR "/vouch", "rejoin", "--yes", "--quiet",
-			   "--method=copy", "--discard=replication-slots",
-			   "--node", agent->config.node, "--config", file,
+			   "--method=copy",
+			   "--discard=replication-slots,directories", "--node",
+			   agent->config.node, "--config", file,
 			   keep && keep[0] ? keep : NULL),
 		file);
 

@@ -251,6 +251,9 @@ def no_room(report):
         two.choose("rejoin", "manual")
         shell(it, new, "install -m 600 /dev/null %s/unreadable" % PGDATA)
         code, said = vouch(it, old, "--yes", "rejoin")
+        report.check("--yes does not give up the only other copy", code != 0 and "--discard=directories" in said and
+                     it.becomes(lambda: is_closed(it, old)), said)
+        code, said = vouch(it, old, "--yes", "--discard=directories", "rejoin")
         report.check("the command's plan says that the old directory is overwritten", "no room for both" in said, said)
         report.check("its failed base backup can be resumed", code != 0 and "To resume" in said, said)
         it.on(new, "rm", PGDATA + "/unreadable")

@@ -415,6 +415,15 @@ static enum vouch_error_code cluster_remove(void)
 static void only_a_clusters_own_files_are_removed(void **state)
 {
 	(void)state;
+	old_make();
+	put("data", "base/1/1259", "");
+	put("data", "pg_xact/0000", "");
+	put("data", "global/notes", "stays");
+	assert_int_equal(cluster_remove(), VOUCH_OK);
+	assert_true(vouch__whole_is("data/global/notes", "stays"));
+	assert_int_equal(access("data/global/pg_control", F_OK), -1);
+	assert_int_equal(access("data/base/1/1259", F_OK), -1);
+	assert_int_equal(access("data/pg_xact", F_OK), -1);
 	each_call_fail(old_make, cluster_remove, NULL);
 	assert_int_equal(access("data/global", F_OK), -1);
 	assert_int_equal(access("wal/" SEGMENT, F_OK), -1);

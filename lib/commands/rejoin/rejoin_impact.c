@@ -6,6 +6,7 @@
 #include "commands/rejoin/rejoin_run.h"
 #include "common/file_system.h"
 #include "common/os/paths.h"
+#include "engines/postgresql/files/draft.h"
 
 /* --- files ---------------------------------------------------------------- */
 
@@ -19,22 +20,25 @@ static int is_named(const struct rejoin_run *it, const char *path)
 }
 
 /* A directory that the configuration does not name may be an extension's data,
- * which must match the primary's. */
+ * which must match the primary's. So may a file among PostgreSQL's data files.
+ */
 static void entry_take(struct rejoin_run *it, const char *name)
 {
 	char path[PATH_MAX], ownership[VOUCH_OWNERSHIP_SIZE];
+	const int is_among_data =
+		strchr(name, '/') && !vouch__path_below(name, "pg_wal");
 	mode_t mode;
 	int is_readable;
 
-	if (!vouch__path_resolve(it->config->pgdata, name, path) ||
-	    layout_is_data(name) || strcmp(name, "pg_stat_tmp") == 0)
+	if (!vouch__path_resolve(it->config->pgdata, name, path))
 		return;
 	mode = vouch__link_mode(path);
 	if (mode == 0 || S_ISLNK(mode))
 		return;
 	it->admin->ownership_read(path, ownership);
 	is_readable = vouch__path_access(path, R_OK) == 0;
-	if (is_named(it, path) || (is_readable && !S_ISDIR(mode)) ||
+	if (is_named(it, path) ||
+	    (is_readable && !S_ISDIR(mode) && !is_among_data) ||
 	    strcmp(name, "log") == 0 || strcmp(name, "pg_log") == 0) {
 		vouch__inventory_add(&it->layout, VOUCH_ITEM_FILE, name,
 				     ownership, LAYOUT_OWN);
@@ -43,7 +47,7 @@ static void entry_take(struct rejoin_run *it, const char *name)
 				     ownership, LAYOUT_EXTRA);
 		impact_changes(
 			&it->impact, VOUCH_ITEM_FILE, path,
-			"%s is kept. If %s has a different directory of that "
+			"%s is kept. If %s has a different entry of that "
 			"name, this node's is renamed to %s" VOUCH_BEFORE ".",
 			path, rejoin_primary(it)->name, name);
 	} else {
@@ -52,6 +56,38 @@ static void entry_take(struct rejoin_run *it, const char *name)
 			"User %s cannot read %s, so vouch cannot keep it. Make "
 			"it readable, or move it out of the data directory.",
 			it->config->system_user, path);
+	}
+}
+
+/* A separate WAL directory loses only the entries that resemble WAL. */
+static int stays_in_place(const struct rejoin_run *it, const char *name)
+{
+	const char *entry = vouch__path_below(name, "pg_wal");
+
+	return entry && it->places.log[0] != '\0' &&
+	       fnmatch("@(" VOUCH_PG_WAL_ENTRIES ")", entry,
+		       FNM_EXTMATCH | FNM_LEADING_DIR) != 0;
+}
+
+/* `directory` is a path within the data directory, or "". */
+/* NOLINTNEXTLINE(misc-no-recursion): the known directories have two levels */
+static void entries_take(struct rejoin_run *it, const char *directory)
+{
+	char path[PATH_MAX], name[PATH_MAX];
+
+	if (!VOUCH_FITS(path, "%s/%s", it->config->pgdata, directory))
+		return;
+	VOUCH_EACH_ENTRY (entry, path) {
+		if (!VOUCH_FITS(name, "%s%s%s", directory,
+				directory[0] ? "/" : "", entry->d_name))
+			continue;
+		if (vouch__pg_knows_entries(name))
+			entries_take(it, name);
+		else if (directory[0] ? vouch__pg_is_foreign(name) &&
+						!stays_in_place(it, name)
+				      : !layout_is_data(name) &&
+						strcmp(name, "pg_stat_tmp") != 0)
+			entry_take(it, name);
 	}
 }
 
@@ -113,8 +149,7 @@ static void layout_choose(struct rejoin_run *it)
 				     mode->value, NULL);
 	}
 	links_take(it);
-	VOUCH_EACH_ENTRY (entry, it->config->pgdata)
-		entry_take(it, entry->d_name);
+	entries_take(it, "");
 	files_take(it);
 	it->admin->kept_slots_list(it->config, &it->layout);
 }
@@ -238,8 +273,13 @@ enum vouch_error_code rejoin_impact_name(struct rejoin_run *it)
 				vouch__deadline_in(REJOIN_QUERY_MS),
 				&it->error));
 	if (rejoin_gives_up_copy(it) && it->lack[0] != '\0')
-		impact_warns(
+		impact_add(
 			&it->impact,
+			it->standby || it->options->keep ||
+					rejoin_is_to_overwrite(it)
+				? IMPACT_WARNING
+				: IMPACT_DESTROYS,
+			VOUCH_ITEM_DIRECTORY, it->config->pgdata,
 			"There is no room for both the old and the new data "
 			"directory: %s. So vouch overwrites the old one. If %s "
 			"fails meanwhile, %s has %s.",

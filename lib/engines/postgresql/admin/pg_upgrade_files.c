@@ -316,13 +316,21 @@ static enum vouch_error_code carried_remove(struct vouch_found *entry)
 
 static enum vouch_error_code own_remove(struct vouch_found *entry)
 {
-	entry->is_skipped = entry->depth > 0;
-	if (vouch__is_one_of(entry->inner,
-			     VOUCH_LIST("", "global", "PG_VERSION")) ||
+	entry->is_skipped =
+		entry->depth > 0 && !(S_ISDIR(entry->status.stx_mode) &&
+				      vouch__pg_knows_entries(entry->inner));
+	if (!entry->is_skipped || vouch__pg_is_foreign(entry->inner) ||
+	    vouch__is_one_of(entry->inner,
+			     VOUCH_LIST("global/pg_control", "PG_VERSION")) ||
 	    (!vouch__pg_upgrade_is_own(entry->inner) &&
 	     strcmp(entry->inner, "postgresql.auto.conf") != 0))
 		return VOUCH_OK;
 	return vouch__tree_remove(entry->files, entry->path);
+}
+
+static enum vouch_error_code emptied_remove(struct vouch_found *entry)
+{
+	return entry->depth > 0 ? vouch__entry_remove(entry) : VOUCH_OK;
 }
 
 /* The files that identify the cluster go last, so that an interrupted removal
@@ -332,7 +340,7 @@ static enum vouch_error_code cluster_remove(const struct vouch_files *files,
 					    const char *original)
 {
 	static const struct vouch_walk own = { VOUCH_FOLLOW_TOP, own_remove,
-					       NULL, NULL };
+					       emptied_remove, NULL };
 	const struct vouch_walk carried = { VOUCH_FOLLOW_TOP, carried_choose,
 					    carried_remove, original };
 	const char *pgdata = files->config->pgdata;
@@ -346,9 +354,10 @@ static enum vouch_error_code cluster_remove(const struct vouch_files *files,
 	VOUCH_TRY(vouch__tree_walk(files, pgdata, &own));
 	if (original && original[0] != '\0')
 		VOUCH_TRY(vouch__tree_walk(files, pgdata, &carried));
-	VOUCH_TRY(vouch__tree_remove_matching(files, global, "!(pg_control)"));
-	return vouch__tree_remove_matching(files, pgdata,
-					   "@(PG_VERSION|global)");
+	VOUCH_TRY(vouch__tree_remove_matching(files, global, "pg_control"));
+	/* This removes global, unless it has the administrator's files. */
+	VOUCH_TRY(vouch__tree_walk(files, pgdata, &own));
+	return vouch__tree_remove_matching(files, pgdata, "PG_VERSION");
 }
 
 enum vouch_error_code vouch__pg_upgrade_cluster_remove(

@@ -33,6 +33,13 @@
 	"pg_notify|pg_replslot|pg_serial|pg_snapshots|pg_stat|pg_stat_tmp|"    \
 	"pg_subtrans|pg_tblspc|pg_twophase|pg_wal|pg_xact"
 
+/* Both take a path within the data directory. Returns true if PostgreSQL's
+ * entries in that directory can be told from others by their names. */
+int vouch__pg_knows_entries(const char *directory);
+/* Returns true if the path lies in such a directory, and neither PostgreSQL
+ * nor vouch has created it. */
+int vouch__pg_is_foreign(const char *path);
+
 int vouch__pg_is_draft_name(const char *name);
 /* Returns true if the data directory has a draft, complete or not. */
 int vouch__pg_draft_exists(const struct vouch_config *config);

@@ -44,6 +44,64 @@ static int is_of_postgresql(const char *path)
 	return matches("@(" VOUCH_PG_SUBDIRECTORIES ")", path);
 }
 
+/* clang-format off */
+#define RELATION "?(t+([0-9])_)+([0-9])?([._]*)"
+#define STORE "@(pg_xact|pg_commit_ts|pg_notify|pg_serial|pg_subtrans|pg_twophase|pg_multixact/@(members|offsets))"
+
+static const struct contents {
+	const char *directory, *entries;
+} contents[] = {
+	{ "pg_wal",
+	  "@(" VOUCH_PG_HEX8 "@(.history|" VOUCH_PG_HEX8 VOUCH_PG_HEX8
+	  "?(.partial|." VOUCH_PG_HEX8 ".backup))?(.unarchived|.new|.tmp)|"
+	  "archive_status|summaries|xlogtemp.*|RECOVERYXLOG*|RECOVERYHISTORY*|"
+	  "vouch-asked.*|vouch-fetched|" VOUCH_PG_STAGING ")" },
+	{ "pg_wal/archive_status", "*.@(ready|done|hidden)?(.new)" },
+	{ "pg_wal/summaries", "*.summary" },
+	{ "base", "@(+([0-9])|pgsql_tmp*)" },
+	{ "@(global|base/+([0-9]))",
+	  "@(" RELATION "|PG_VERSION|pg_control*|pg_filenode.map*|"
+	  "pg_internal.init*|pgsql_tmp*)" },
+	{ STORE, "+([0-9A-F])" },
+	{ "pg_multixact", "@(members|offsets)" },
+	{ "pg_logical", "@(mappings|snapshots|replorigin_checkpoint*)" },
+	{ "pg_replslot", "+([a-z0-9_])?(.tmp)" },
+	{ "pg_stat", "*.@(stat|tmp)" },
+	{ "pg_tblspc", "+([0-9])" },
+};
+/* clang-format on */
+
+static const char *entries_of(const char *directory)
+{
+	VOUCH_EACH (one, contents, VOUCH_COUNT(contents))
+		if (fnmatch(one->directory, directory, FNM_EXTMATCH) == 0)
+			return one->entries;
+	return NULL;
+}
+
+int vouch__pg_knows_entries(const char *directory)
+{
+	return entries_of(directory) != NULL;
+}
+
+int vouch__pg_is_foreign(const char *path)
+{
+	char directory[PATH_MAX], name[PATH_MAX];
+
+	for (const char *at = path; (at = strchr(at, '/')) != NULL; at++) {
+		const char *entries;
+
+		VOUCH_PRINT(directory, "%.*s", (int)(at - path), path);
+		VOUCH_PRINT(name, "%.*s", (int)strcspn(at + 1, "/"), at + 1);
+		entries = entries_of(directory);
+		if (!entries || strcmp(name, "lost+found") == 0)
+			return 0;
+		if (fnmatch(entries, name, FNM_EXTMATCH) != 0)
+			return 1;
+	}
+	return 0;
+}
+
 static enum vouch_error_code presence_check(const struct vouch_files *files,
 					    const char *directory,
 					    const char *name)
