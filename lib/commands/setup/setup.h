@@ -63,6 +63,10 @@ vouch__adopt_primary(struct vouch_call *call, uint32_t *timeline,
 /* Adopts it for vouch setup, which has shown and confirmed the impact. */
 VOUCH_MUST_CHECK enum vouch_error_code adopt_planned(struct vouch_call *call,
 						     struct vouch_error *error);
+/* Returns the default k, or the higher number of standbys that the running
+ * primary's commits wait for. Refuses a number that the members cannot meet. */
+VOUCH_MUST_CHECK enum vouch_error_code
+k_inherit(const struct vouch_config *config, int *k, struct vouch_error *error);
 /* Refuses a database in which vouch's tables would be published. */
 VOUCH_MUST_CHECK enum vouch_error_code
 publications_check(const struct vouch_config *config, int may_choose_database,
