@@ -143,7 +143,6 @@ class Database:
         self.it, self.shared = it, shared
         self.primary, self.major = "n1", MAJOR
         self.markers = self.subscriptions = 0
-        self.subscription_options = ""
 
     def run(self, node: str, *command: str, stdin: str = "") -> "subprocess.CompletedProcess[str]":
         return subprocess.run(fresh.inside(self.it, node, *command), input=stdin, capture_output=True, encoding="utf-8",
@@ -218,7 +217,7 @@ class Database:
                      "truncate prices".format(SUBSCRIPTION))
         self.subscriptions += 1
         self.sql("create subscription \"%s\" connection 'host=n3 port=5440 user=postgres dbname=postgres' publication prices "
-                 "with (slot_name = prices_%d%s)" % (SUBSCRIPTION, self.subscriptions, self.subscription_options))
+                 "with (slot_name = prices_%d)" % (SUBSCRIPTION, self.subscriptions))
         if not eventually(lambda: self.sql("select srsubstate from pg_subscription_rel") == "r"):
             raise Failed("the new subscription does not start")
 

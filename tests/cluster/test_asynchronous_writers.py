@@ -139,7 +139,7 @@ def rejoined(report, it):
 
 
 def writers(report):
-    with lab("aw", "--frugal") as it:
+    with lab("aw", "--frugal", "--server-module", "off") as it:
         everybody_counts(it)
         it.sql("n1", MARKED)
         subscribe(it)

@@ -241,8 +241,8 @@ class Journey:
         if not tokens:
             raise Failed("vouch setup printed no join token")
         self.token = tokens[-1]
-        self.report.no_problem("the plan warns of the writers that wait for no standby",
-                               [name for name in (full.SUBSCRIPTION, full.ASYNCHRONOUS_FUNCTION) if not names(section_of(self.plan, "Warning"), name)])
+        warned = [name for name in (full.SUBSCRIPTION, full.ASYNCHRONOUS_FUNCTION) if names(section_of(self.plan, "Warning"), name)]
+        self.report.check("the plan warns only of the writer that waits for no standby", warned == [full.ASYNCHRONOUS_FUNCTION], self.plan)
         self.end()
 
     def join(self, node):
@@ -267,17 +267,8 @@ class Journey:
         self.settle("n2")
         self.end()
 
-    def subscription_fix(self):
-        """Runs the statement that setup printed. From then on a failover must lose no row of the publisher."""
-        printed = re.search(r"ALTER SUBSCRIPTION .*?\)", self.setup_plan)
-        self.step = "setup"
-        if not self.probe("the printed statement for the subscription runs", lambda: self.db.sql(printed[0]) if printed else "there is none"):
-            self.db.sql('alter subscription "%s" set (synchronous_commit = on)' % full.SUBSCRIPTION)
-        self.db.subscription_options = ", synchronous_commit = on"
-
     def failover(self):
         """n2 loses its power with commits that no standby has."""
-        self.subscription_fix()
         self.begin("failover")
         self.before_failover = self.before
         # Nobody can be asked before a failover.

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""With logical_consumers=wait, pg_recvlogical and a subscription have exactly the new primary's rows after a failover by partition,
-while the former primary is still off (P6-S1). The control runs last, without the parameter. It needs PostgreSQL 17.
+"""By default, pg_recvlogical and a subscription have exactly the new primary's rows after a failover by partition,
+while the former primary is still off (P6-S1). The control runs last, with logical_consumers=allow. It needs PostgreSQL 17.
 
 usage: test_logical_consumers.py [--failovers=N]"""
 import contextlib
@@ -102,9 +102,8 @@ def bring_back(it: Lab, old: str) -> None:
     machine.power_on(Layout(it.name), old)
 
 
-def choose(it: Lab, value: str) -> None:
-    steps = commands("wal-retention.md", "Keep a subscriber from getting ahead of the standbys")[0]
-    typed(it, "n1", steps.replace("--parameter-value wait", "--parameter-value " + value)).check_returncode()
+def restart_with(it: Lab, parameter: str, value: str) -> None:
+    typed(it, "n1", f"crm_resource --resource pgsql --set-parameter {parameter} --parameter-value {value}\nvouch restart\n").check_returncode()
 
 
 def doctor(it: Lab, node: str) -> str:
@@ -128,8 +127,7 @@ def failovers(report: Report, count: int) -> None:
         for node in Layout(it.name).nodes:
             it.on(node, "sh", "-c", 'printf "%s" "$1" >>"$2"', "sh", commands("wal-retention.md", "Logical subscribers")[0],
                   PGDATA + "/postgresql.conf")
-        it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "rejoin", "--parameter-value", "automatic")
-        choose(it, "wait")
+        restart_with(it, "rejoin", "automatic")
         consumers = Consumers(it, stack)
         it.run("workload", "start", "--rate", "4")
         for number in range(1, count + 1):
@@ -141,13 +139,13 @@ def failovers(report: Report, count: int) -> None:
                 stall(report, consumers, old, new)
             bring_back(it, old)
         it.wait_for("the former primary has rejoined", lambda: is_ready(it))
-        choose(it, "allow")
+        restart_with(it, "logical_consumers", "allow")
         text = doctor(it, str(it.promoted()))
         report.check("consumers: the doctor reports unprotected consumers", "are unprotected" in text, text)
         consumers.compare(str(it.promoted()))
         found = consumers.compare(fail_over(it)[1])
-        print(f"# without the parameter, rows in excess, and missing rows: {found}")
-        report.check("consumers: without the parameter, both have rows that the failover lost", all(excess for excess, _ in found.values()))
+        print(f"# with allow, rows in excess, and missing rows: {found}")
+        report.check("consumers: with allow, both have rows that the failover lost", all(excess for excess, _ in found.values()))
 
 
 if __name__ == "__main__":

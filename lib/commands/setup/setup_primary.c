@@ -218,8 +218,9 @@ static enum vouch_error_code impact_name(struct setup_run *it)
 			     "starting it.");
 	setup_module_name(it);
 	VOUCH_EACH_ITEM (writer, &it->impact.before, VOUCH_ITEM_ASYNC_WRITER)
-		if (!it->config->loads_module ||
-		    !it->config->forces_synchronous_commit)
+		if (it->is_foreign || !it->config->loads_module ||
+		    !(it->config->forces_synchronous_commit ||
+		      vouch__starts_with(writer->name, "subscription ")))
 			impact_warns(
 				&it->impact,
 				"A failover can lose the commits of %s, "

@@ -344,8 +344,8 @@ int detect_asynchronous_writers(struct detection *it)
 	if (primary_module(it->snapshot)->forces_synchronous_commit)
 		say(it, "the server module makes asynchronous writers wait");
 	else if (vouch__writers_are_complete(writers, NULL))
-		say(it, "no role, database, subscription or function lowers "
-			"synchronous_commit");
+		say(it, "no role, database, subscription or function commits "
+			"asynchronously");
 	return NOT_FOUND;
 }
 

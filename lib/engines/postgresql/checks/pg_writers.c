@@ -69,6 +69,7 @@ static const char other_databases[] =
 enum { NAME, VALUE, FIX };
 
 static enum vouch_error_code rows_add(PGconn *connection, const char *sql,
+				      int holds_subscriptions,
 				      struct vouch_deadline deadline,
 				      struct json_object *fixes,
 				      struct vouch_error *error)
@@ -76,11 +77,17 @@ static enum vouch_error_code rows_add(PGconn *connection, const char *sql,
 	VOUCH_PG_RESULT(result);
 
 	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
-	for (int row = 0; row < PQntuples(result); row++)
-		if (vouch__json_put_text(fixes, PQgetvalue(result, row, NAME),
+	for (int row = 0; row < PQntuples(result); row++) {
+		const char *name = PQgetvalue(result, row, NAME);
+
+		if (holds_subscriptions &&
+		    vouch__starts_with(name, "subscription "))
+			continue;
+		if (vouch__json_put_text(fixes, name,
 					 PQgetvalue(result, row, FIX)) !=
 		    VOUCH_OK)
 			return VOUCH_NO_MEMORY(error);
+	}
 	return VOUCH_OK;
 }
 
@@ -100,8 +107,8 @@ static enum vouch_error_code databases_add(const struct vouch_config *config,
 
 		if (vouch__pg_connect_database(config, name, deadline,
 					       &connection, &why) != VOUCH_OK ||
-		    rows_add(connection, vouch__pg_database_writers, deadline,
-			     fixes, &why) != VOUCH_OK)
+		    rows_add(connection, vouch__pg_database_writers, 0,
+			     deadline, fixes, &why) != VOUCH_OK)
 			code = vouch__error_set(error, why.code,
 						"database %s: %s", name,
 						why.text);
@@ -116,6 +123,7 @@ static enum vouch_error_code databases_add(const struct vouch_config *config,
 }
 
 static enum vouch_error_code configured_add(const struct vouch_config *config,
+					    int holds_subscriptions,
 					    struct vouch_deadline deadline,
 					    struct json_object *fixes,
 					    struct vouch_error *error)
@@ -126,16 +134,16 @@ static enum vouch_error_code configured_add(const struct vouch_config *config,
 		config, deadline, &connection, NULL, error);
 
 	if (code == VOUCH_OK)
-		code = rows_add(connection, vouch__pg_shared_writers, deadline,
-				fixes, error);
+		code = rows_add(connection, vouch__pg_shared_writers,
+				holds_subscriptions, deadline, fixes, error);
 	if (code != VOUCH_OK) {
 		PQfinish(connection);
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"could not query PostgreSQL on %s: %s",
 					config->node, error ? error->text : "");
 	}
-	code = rows_add(connection, vouch__pg_database_writers, deadline, fixes,
-			error);
+	code = rows_add(connection, vouch__pg_database_writers, 0, deadline,
+			fixes, error);
 	if (code == VOUCH_OK)
 		code = vouch__pg_select(connection, other_databases, deadline,
 					&names, error);
@@ -192,7 +200,7 @@ vouch__pg_writers_observe(const struct vouch_config *config,
 	if (vouch__engine_of(config)->module_observe(
 		    config, NULL, half, &module, VOUCH_IGNORED) != VOUCH_OK ||
 	    module.status == VOUCH_MODULE_OFF)
-		return configured_add(config, deadline, fixes, error);
+		return configured_add(config, 0, deadline, fixes, error);
 	code = primary_query(config, half, &module, &why);
 	if (!module.forces_synchronous_commit) {
 		if (module.asynchronous_commits > 0 &&
@@ -201,7 +209,8 @@ vouch__pg_writers_observe(const struct vouch_config *config,
 			    "-- Keep synchronous_commit on, or set vouch's "
 			    "parameter asynchronous_writers=wait") != VOUCH_OK)
 			return VOUCH_NO_MEMORY(error);
-		VOUCH_TRY(configured_add(config, deadline, fixes, error));
+		VOUCH_TRY(configured_add(config, module.holds_subscriptions,
+					 deadline, fixes, error));
 	}
 	return code == VOUCH_OK
 		       ? code
