@@ -11,7 +11,7 @@ static bool is_raised, is_asynchronous;
 static int requested_level;
 
 /* SET LOCAL would cost thousands of instructions in each commit. */
-static void level_set(int level)
+void commit_level_set(int level)
 {
 	assign_synchronous_commit(level, NULL);
 	synchronous_commit = level;
@@ -34,33 +34,11 @@ static pg_noinline void asynchronous_commit_begin(bool has_written)
 	if (forces_synchronous_commit) {
 		requested_level = synchronous_commit;
 		is_raised = true;
-		level_set(SYNCHRONOUS_COMMIT_ON);
+		commit_level_set(SYNCHRONOUS_COMMIT_ON);
 	} else if (has_written) {
 		is_asynchronous = shared->is_synchronous;
 		epoch_announce();
 	}
-}
-
-static bool is_subscription_worker(void)
-{
-	return !MyProcPort && IsLogicalWorker();
-}
-
-/*
- * A worker confirms each local commit to its publisher, which never resends it.
- * So its commits wait, whatever the subscription's synchronous_commit is.
- *
- * The worker assigns that option again after each change of the catalog, even
- * directly before COMMIT PREPARED, which calls no hook. A session's own setting
- * takes precedence, so the option then changes only the value for RESET.
- */
-static pg_noinline void subscription_level_pin(void)
-{
-	static const char name[] = "synchronous_commit";
-	const char *option = GetConfigOptionResetString(name);
-
-	SetConfigOption(name, strcmp(option, "remote_apply") ? "on" : option,
-			PGC_USERSET, PGC_S_SESSION);
 }
 
 /* A transaction that has not written may still write in a later callback. */
@@ -68,8 +46,8 @@ void commit_begin(bool has_written)
 {
 	wait_protect();
 	if (is_subscription_worker())
-		subscription_level_pin();
-	if (synchronous_commit < SYNCHRONOUS_COMMIT_ON)
+		subscription_commit_begin();
+	else if (synchronous_commit < SYNCHRONOUS_COMMIT_ON)
 		asynchronous_commit_begin(has_written);
 	if (has_written && !shared->is_synchronous)
 		contract_fast_path_restore();
@@ -83,13 +61,14 @@ static void commit_end(bool has_committed)
 	catalogs_title_restore();
 	if (OidIsValid(MyProc->tempNamespaceId) && has_committed)
 		session_cleanup_precede();
+	subscription_commit_end();
 	/* A subscription worker commits prepared transactions without calling
 	 * any hook, so it stays ready for a wait. */
-	if (is_subscription_worker())
+	if (!MyProcPort && IsLogicalWorker())
 		return;
 	wait_unprotect();
 	if (is_raised)
-		level_set(requested_level);
+		commit_level_set(requested_level);
 	is_raised = false;
 }
 

@@ -35,6 +35,7 @@ void acknowledgements_reset(bool are_required)
 void contract_initialize(void)
 {
 	snprintf(shared->names, NAMES_SIZE, "%s", SyncRepStandbyNames);
+	pg_atomic_init_u32(&shared->unflushed_commits, 0);
 	shared->is_synchronous = shared->names[0] != '\0';
 	acknowledgements_reset(shared->is_synchronous);
 	standby_names_set(shared->is_synchronous ? shared->names

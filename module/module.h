@@ -70,6 +70,7 @@ struct shared_state {
 	ConditionVariable reads_changed;
 	int clients; /* that can still receive a result */
 	pg_atomic_uint64 asynchronous_commits;
+	pg_atomic_uint32 unflushed_commits; /* see subscription.c */
 	struct epoch epoch;
 	struct sender senders[FLEXIBLE_ARRAY_MEMBER];
 };
@@ -118,15 +119,23 @@ int senders_count_stale(void);
 
 /* consumer.c */
 void consumer_attach(PQcommMethods *methods);
+void consumer_call_expect(void);
 
 /* commit.c */
 bool finishes_prepared_transaction(const Node *statement);
+void commit_level_set(int level);
 void commit_begin(bool has_written);
 void commit_on_event(XactEvent event, void *unused);
 
 /* epoch.c */
 void epoch_begin(uint64 number);
 void epoch_announce(void);
+
+/* subscription.c */
+bool is_subscription_worker(void);
+void subscription_commit_begin(void);
+void subscription_commit_end(void);
+int subscriptions_count_stale(void);
 
 /* catalogs.c */
 void catalogs_precommit(void);

@@ -39,7 +39,8 @@ static void active_state_append(StringInfo json)
 	number_append(json, "serial", pg_atomic_read_u64(&shared->serial));
 	appendStringInfoString(json, ", \"standby_names\": ");
 	escape_json(json, shared->names);
-	number_append(json, "stale_processes", senders_count_stale());
+	number_append(json, "stale_processes",
+		      senders_count_stale() + subscriptions_count_stale());
 	flag_append(json, "has_asynchronous_commits",
 		    shared->epoch.has_asynchronous_commits);
 	number_append(json, "waiting_commits", waiting_commits_count());

@@ -7,11 +7,14 @@ import sys
 import time
 
 from plain_servers import TOP, Installation, Server, Session, Standby, has_exited, until
+from subscription_cases import subscribe
 
 
-def standby_start(it: Installation, server: Server) -> None:
-    it.server("standby").start("", f"primary_conninfo=host={server.data} port=5432 user=member application_name=a", standby=True)
+def standby_start(it: Installation, server: Server, *settings: str) -> Server:
+    standby = it.server("standby").start("", f"primary_conninfo=host={server.data} port=5432 user=member application_name=a", *settings,
+                                         standby=True)
     until(lambda: server.sql("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync' AND state = 'streaming'"))
+    return standby
 
 
 def suites(it: Installation) -> None:
@@ -82,3 +85,32 @@ def release_time(it: Installation) -> None:
         server.stop()
     it.check_equal("each measured query was held", min(delays) > 0, True)
     print(f"# release: a held query runs {statistics.median(delays) * 1000:.1f} ms after the acknowledgement (median)")
+
+
+def apply_seconds(it: Installation, source: Server, rows: int) -> float:
+    """Returns the time from the first to the last row of the publisher's backlog."""
+    source.sql("SELECT pg_copy_logical_replication_slot('backlog', 's')")
+    server = it.server().start("a", "fsync=on", "shared_buffers=128MB")
+    standby = standby_start(it, server, "fsync=on")
+    server.sql("ALTER TABLE t ADD applied timestamptz DEFAULT clock_timestamp()")
+    subscribe(server, source, "create_slot = off, copy_data = off")
+    until(lambda: server.sql(f"SELECT count(*) FROM t WHERE id = {rows}"))
+    seconds = float(server.sql("SELECT extract(epoch FROM max(applied) - min(applied)) FROM t"))
+    server.sql("DROP SUBSCRIPTION s")
+    it.discard(server)
+    it.discard(standby)
+    return seconds
+
+
+def apply_time(it: Installation) -> None:
+    """A plain subscription catches up beside one synchronous standby. Runs without and with the module alternate."""
+    for size, count in ((1, 5000), (100, 500), (10000, 5)):
+        source = it.server("source").start("", "wal_level=logical")
+        source.sql("CREATE PUBLICATION p FOR TABLE t", "SELECT pg_create_logical_replication_slot('backlog', 'pgoutput')",
+                   *(f"INSERT INTO t SELECT generate_series({number * size + 1}, {(number + 1) * size})" for number in range(count)))
+        rounds = [[apply_seconds(it, source, size * count) for it.has_module in (False, True)] for _ in range(5)]
+        ratios = sorted(module / stock for stock, module in rounds)
+        added = statistics.median(module - stock for stock, module in rounds) / count
+        print(f"# {size}-row transactions take {statistics.median(ratios):.2f} times as long with the module (median; from {ratios[0]:.2f}"
+              f" to {ratios[-1]:.2f}), or {added * 1000:.2f} ms more each")
+        it.clear()

@@ -114,15 +114,18 @@ class Installation(Checks):
         self.run("cp", "-a", "template", name)
         return Server(self, name)
 
+    def discard(self, server: "Server") -> None:
+        self.servers.remove(server)
+        server.stop(signal.SIGQUIT)
+        faults = [line for line in server.log().splitlines()
+                  if any(sign in line for sign in ("Sanitizer", "runtime error", "by signal 11", "by signal 6", "PANIC"))]
+        if faults:
+            self.check_equal("no process crashes", faults, [])
+        shutil.rmtree(server.data)
+
     def clear(self) -> None:
         while self.servers:
-            server = self.servers.pop()
-            server.stop(signal.SIGQUIT)
-            faults = [line for line in server.log().splitlines()
-                      if any(sign in line for sign in ("Sanitizer", "runtime error", "by signal 11", "by signal 6", "PANIC"))]
-            if faults:
-                self.check_equal("no process crashes", faults, [])
-            shutil.rmtree(server.data)
+            self.discard(self.servers[-1])
 
     def full_name(self, name: str) -> str:
         return super().full_name(name if self.has_module else "control for: " + name)

@@ -170,12 +170,12 @@ def login_trigger(it: Installation) -> None:
 
 
 def pglogical(it: Installation) -> None:
-    """Its commits wait only if the module forces that. Debian 12 has pglogical only for its own PostgreSQL."""
+    """Its worker sets synchronous_commit = off. Debian 12 has pglogical only for its own PostgreSQL."""
     if it.bindir != "/usr/lib/postgresql/15/bin":
         return
     if not os.path.exists("/usr/lib/postgresql/15/lib/pglogical.so"):
         subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-module"], check=True)
-    settings, libraries = ["wal_level=logical", "vouch.force_synchronous_commit=on"], ("pglogical",)
+    settings, libraries = ["wal_level=logical"], ("pglogical",)
     if "output_plugin_libraries" in it.run(it.bindir + "/postgres", "--describe-config"):
         settings.append("output_plugin_libraries=pglogical_output")
     source, server = (it.server(name).start("", *settings, libraries=libraries) for name in ("provider", "subscriber"))

@@ -156,6 +156,9 @@ def retained_dead_tuples(it: Installation) -> None:
     source, server = pair(it, "copy_data = off, retain_dead_tuples", *SETTINGS, "track_commit_timestamp=on")
     source.sql(insert(1))
     until(server.rows)
+    horizon = "SELECT xmin::text::bigint FROM pg_replication_slots WHERE slot_name = 'pg_conflict_detection'"
+    # A worker that still awaits an earlier position would not ask again.
+    until(lambda: server.sql(f"SELECT ({horizon}) >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint"))
     sender, standby = source.pid("walsender"), Standby(source, "a")
     source.contract("a")
     source.sql(insert(2))
@@ -166,7 +169,6 @@ def retained_dead_tuples(it: Installation) -> None:
     until(lambda: "sending primary status" in source.log())
     source.sql(insert(3))
     it.check_equal("a status request releases no held row", server.rows(), [1])
-    horizon = "SELECT xmin::text::bigint FROM pg_replication_slots WHERE slot_name = 'pg_conflict_detection'"
     it.check_equal("the subscriber retains dead rows meanwhile", server.sql(horizon) <= xid, True)
     until(lambda: has_exited(sender) or standby.acknowledge() and server.sql(horizon) > xid)
     it.check_equal("the sender survives a status request while it holds a row", (has_exited(sender), "FATAL" in source.log()), (False, False))
@@ -177,5 +179,31 @@ def retained_dead_tuples(it: Installation) -> None:
     it.check_equal("such a subscription waits for its own standbys too", outcome(source, server), (3, False))
 
 
+def unflushed_subscription(it: Installation) -> None:
+    source, server = pair(it, "copy_data = off")
+    source.sql(insert(1))
+    until(server.rows)
+    writer = server.pid("walwriter")
+    until(lambda: server.event(writer) == "WalWriterMain")
+    with suspended(writer):
+        before = flushed(server)
+        source.sql(insert(2))
+        until(lambda: 2 in server.rows())
+        it.check_equal("with k=0, a subscription flushes no commit itself", flushed(server), before)
+    server.sql("CREATE FUNCTION notice() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NOTIFY n; RETURN NULL; END'",
+               "CREATE TRIGGER n AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION notice()", "ALTER TABLE t ENABLE ALWAYS TRIGGER n")
+    worker, notifier = server.pid(WORKER), Session(server)
+    # The worker takes the lock for its notification after the module's callback. A suspended commit holds that lock.
+    server.contract("a")
+    notifier.send("SELECT lo_create(0); NOTIFY n")
+    with suspended(notifier.pid):
+        server.contract("")
+        source.sql(insert(3))
+        until(lambda: server.event(worker) == "object")
+        server.contract("a", settles=False)
+        it.check_equal("a higher k is not in force during such a commit", server.state()["stale_processes"], 1)
+    until(lambda: server.state()["stale_processes"] == 0)
+
+
 COMPARED = [plain_subscription, prepared_subscription, parallel_subscription, copying_subscription]
-INTERFACE = [own_subscription, retained_dead_tuples]
+INTERFACE = [unflushed_subscription, own_subscription, retained_dead_tuples]
