@@ -5,6 +5,8 @@
  * plan. */
 #include "commands/setup/setup_run.h"
 
+#include <fnmatch.h>
+
 #include "commands/members.h"
 #include "engines/postgresql/unprivileged.h"
 
@@ -118,11 +120,26 @@ static void logical_slot_name(struct setup_run *it, const char *name,
 				   "in PostgreSQL 17 and later.");
 }
 
+/* Returns true if the list keeps the server on some networks and off others. */
+static int names_interfaces(const char *addresses)
+{
+	return fnmatch("*([ ,*]|localhost|127.+([0-9.])|0.0.0.0|::?(1))",
+		       addresses, FNM_EXTMATCH) != 0;
+}
+
 static enum vouch_error_code finding_name(struct setup_run *it,
 					  const char *topic, const char *name,
 					  const char *value)
 {
-	if (IS("replaced") && setup_is_due(it, setup_settings_are_due))
+	if (IS("replaced") && strcmp(name, "listen_addresses") == 0 &&
+	    names_interfaces(value) && setup_is_due(it, setup_settings_are_due))
+		impact_destroys(&it->impact, VOUCH_ITEM_SETTING, name,
+				"listen_addresses = '%s' becomes '*', because "
+				"all members share that setting. PostgreSQL "
+				"then listens on every network, so check "
+				"pg_hba.conf and your firewall first.",
+				value);
+	else if (IS("replaced") && setup_is_due(it, setup_settings_are_due))
 		impact_changes(&it->impact, VOUCH_ITEM_SETTING, name,
 			       "The new line in postgresql.conf replaces %s = "
 			       "'%s', which is not enough for the members.",

@@ -7,6 +7,7 @@
 #include <envz.h>
 
 #include "common/file_system.h"
+#include "common/os/ping.h"
 #include "engines/postgresql/unprivileged.h"
 
 #define WHEN "Under vouch, "
@@ -64,17 +65,37 @@ static void pin_name(struct impact *impact,
 			       pin.shown ? "" : "'", pin.more);
 }
 
+/* A member's standby may stream under any name until it has joined. */
+static int is_outside(const struct vouch_config *config,
+		      const struct vouch_item *client)
+{
+	char addresses[VOUCH_IPS_SIZE] = "";
+
+	VOUCH_EACH (member, config->members, config->member_count) {
+		if (strcmp(member->host, client->detail) == 0)
+			return 0;
+		(void)vouch__addresses_add(member->host, 0, addresses);
+	}
+	return client->detail[0] == '\0' ||
+	       !vouch__list_has(addresses, ",", client->detail);
+}
+
 static void client_name(struct impact *impact,
 			const struct vouch_config *config, const char *client)
 {
+	const struct vouch_item *connected = vouch__inventory_find(
+		&impact->before, VOUCH_ITEM_SYNC_CLIENT, client);
 	const size_t length = strcspn(client, "/");
 
 	for (uint32_t i = 0; i < config->member_count; i++)
 		if (strlen(config->members[i].name) == length &&
 		    !strncasecmp(config->members[i].name, client, length))
 			return;
-	impact_changes(
-		impact, VOUCH_ITEM_SYNC_CLIENT, client,
+	impact_add(
+		impact,
+		connected && is_outside(config, connected) ? IMPACT_DESTROYS
+							   : IMPACT_CHANGES,
+		VOUCH_ITEM_SYNC_CLIENT, client,
 		WHEN
 		"commits no longer wait for %s, because only members can "
 		"be in " SYNC_NAMES ". The client can still stream "

@@ -94,7 +94,8 @@ static const struct query shared[] = {
 
 /* Members are left out later: the contract takes care of them. */
 static const char synchronous_clients[] =
-	"SELECT DISTINCT application_name FROM pg_stat_replication"
+	"SELECT DISTINCT application_name, CASE WHEN replay_lsn IS NOT NULL"
+	" THEN host(client_addr) END FROM pg_stat_replication"
 	" WHERE sync_state <> 'async' ORDER BY 1";
 
 static const struct query of_database[] = {
@@ -162,7 +163,8 @@ static enum vouch_error_code clients_collect(struct vouch_collection *it)
 		if (!is_member(it->config, PQgetvalue(result, row, 0)))
 			vouch__inventory_add(
 				it->inventory, VOUCH_ITEM_SYNC_CLIENT,
-				PQgetvalue(result, row, 0), NULL, NULL);
+				PQgetvalue(result, row, 0), NULL,
+				PQgetvalue(result, row, 1));
 	it->inventory->is_listed[VOUCH_ITEM_SYNC_CLIENT] = 1;
 	return VOUCH_OK;
 }
