@@ -183,19 +183,13 @@ static int is_final(enum vouch_error_code code, const struct vouch_files *files,
 	return 0;
 }
 
-enum vouch_error_code vouch__pg_copy_draft(const struct vouch_files *files,
-					   const struct vouch_pg_clone *clone,
-					   struct vouch_pg_places *places)
+static enum vouch_error_code sources_try(const struct vouch_files *files,
+					 const struct vouch_pg_clone *clone,
+					 struct vouch_pg_places *places)
 {
 	const struct vouch_config *config = files->config;
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__pg_vacancy_check(config, files->error));
-	VOUCH_TRY(vouch__pg_copy_check(config, clone->primary, files->deadline,
-				       places, files->error));
-	VOUCH_TRY(vouch__pg_slot_reserve(config, clone->primary,
-					 files->deadline, clone->report,
-					 files->error));
 	if (clone->restores) {
 		code = vouch__pg_restore_draft(files, clone, places);
 		if (is_final(code, files, clone, "the backup"))
@@ -215,6 +209,41 @@ enum vouch_error_code vouch__pg_copy_draft(const struct vouch_files *files,
 			return code;
 	}
 	return backup_draft(files, clone, clone->primary, places);
+}
+
+/* Before the handover to Pacemaker, no monitor would limit the slot. */
+static void slot_abandon(const struct vouch_config *config,
+			 const struct vouch_member *primary)
+{
+	enum { ABANDON_MS = 5000 };
+	char slot[VOUCH_NAME_SIZE], command[2 * VOUCH_NAME_SIZE];
+	VOUCH_PG_RESULT(result);
+
+	vouch__pg_slot_name(config, config->node, slot);
+	VOUCH_PG_JOIN3(command, "DROP_REPLICATION_SLOT ", slot, " WAIT");
+	/* The caller reports why the base backup has failed. */
+	(void)!vouch__pg_ask(config, primary, command,
+			     vouch__deadline_in(ABANDON_MS), &result,
+			     VOUCH_IGNORED);
+}
+
+enum vouch_error_code vouch__pg_copy_draft(const struct vouch_files *files,
+					   const struct vouch_pg_clone *clone,
+					   struct vouch_pg_places *places)
+{
+	const struct vouch_config *config = files->config;
+	enum vouch_error_code code;
+
+	VOUCH_TRY(vouch__pg_vacancy_check(config, files->error));
+	VOUCH_TRY(vouch__pg_copy_check(config, clone->primary, files->deadline,
+				       places, files->error));
+	VOUCH_TRY(vouch__pg_slot_reserve(config, clone->primary,
+					 files->deadline, clone->report,
+					 files->error));
+	code = sources_try(files, clone, places);
+	if (code != VOUCH_OK && vouch__pg_file_is_missing(config, "PG_VERSION"))
+		slot_abandon(config, clone->primary);
+	return code;
 }
 
 /* --- what there was ---------------------------------------------------- */
