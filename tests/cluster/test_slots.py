@@ -178,7 +178,9 @@ def stranded(report, it):
 def small_disk(report):
     """No parameter is set, and the primary writes twice as much WAL as its disk holds."""
     with fresh.fresh_lab("sld", "--frugal", "--nodes", "2") as it:
+        it.on("n2", "pg_ctlcluster", fresh.MAJOR, "main", "stop")
         it.on("n2", "mount", "-t", "tmpfs", "-o", "size=500m,mode=755", "small", "/var/lib/postgresql")
+        fresh.databases_remove(it, "n2")
         it.put("n1", fresh.ETC + "/conf.d/small.conf", b"wal_level = logical\nmax_wal_size = 64MB\nwal_keep_size = 32MB\n")
         it.on("n1", "pg_ctlcluster", fresh.MAJOR, "main", "restart")
         fresh.set_up(it)
