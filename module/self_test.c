@@ -178,7 +178,12 @@ const char *self_test_run(void)
 		_exit(tests_run());
 	/* The postmaster still blocks its signals. */
 	if (child < 0 || waitpid(child, &status, 0) != child)
-		return psprintf("could not run the self-test: %m");
+		elog(FATAL, "could not run the self-test: %m");
+	/* A lack of time or memory says nothing about this release. */
+	if (WIFSIGNALED(status) &&
+	    (WTERMSIG(status) == SIGKILL || WTERMSIG(status) == SIGALRM))
+		elog(FATAL, "could not complete the self-test: %s",
+		     wait_result_to_str(status));
 	passed = WIFEXITED(status) ? (size_t)WEXITSTATUS(status) - FIRST_CODE
 				   : SIZE_MAX;
 	if (passed == lengthof(tests))

@@ -182,8 +182,9 @@ void _PG_init(void)
 				"shared_preload_libraries."));
 		return;
 	}
-	problem = wait_initialize() ? self_test_run()
-				    : psprintf("could not create a pipe: %m");
+	if (!wait_initialize())
+		elog(FATAL, "could not create a pipe: %m");
+	problem = self_test_run();
 	settings_define(problem);
 	if (problem) {
 		ereport(WARNING, errmsg("vouch's server module is inactive: %s",

@@ -113,7 +113,10 @@ static const char *module_obstacle_find(const struct vouch_config *config,
 	if (obstacle->code == VOUCH_OK)
 		obstacle->code =
 			guarded.real->module_check(config, deadline, obstacle);
-	return obstacle->code == VOUCH_OK ? NULL : obstacle->text;
+	return obstacle->code == VOUCH_E_NOT_FOUND ||
+			       obstacle->code == VOUCH_E_STATE
+		       ? obstacle->text
+		       : NULL;
 }
 
 enum vouch_error_code guard_start_prepare(const struct vouch_config *config,
@@ -180,12 +183,6 @@ static enum vouch_error_code start_by_wrapped(const struct vouch_config *config,
 
 	VOUCH_TRY(guard_start_prepare(config, start, deadline, error));
 	VOUCH_TRY(wrapped_act(guarded.wrapped, action, -1, deadline, error));
-	if (guarded.wrapped->code != PCMK_OCF_OK && config->loads_module &&
-	    guarded.module_obstacle.code == VOUCH_OK &&
-	    guarded.real->runs(config) == VOUCH_NO) {
-		(void)refused(action, &guarded.module_obstacle);
-		return start_by_wrapped(config, start, deadline, error);
-	}
 	if (guarded.wrapped->code != PCMK_OCF_OK)
 		VOUCH_TRY(refused(action, error));
 	return standby_verify(config, deadline, error);

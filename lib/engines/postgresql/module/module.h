@@ -16,6 +16,8 @@
  * explains why a start has left the module out. */
 #define VOUCH_PG_NAME_SUFFIX "vouch.name_suffix"
 #define VOUCH_PG_LOAD_ERROR "vouch.load_error"
+/* PostgreSQL and the dynamic linker name this file if they cannot load it. */
+#define VOUCH_PG_MODULE_FILE "vouch.so"
 /* This setting is on the command line exactly if the module is. */
 #define VOUCH_PG_MEMBER_ROLE "vouch.member_role"
 
@@ -52,10 +54,11 @@
 struct vouch_pg_settings;
 
 /* This needs no data directory. It checks that the server's program can link
- * the module, but only a start runs the module's self-test. */
+ * the module, but only a start runs the module's self-test. VOUCH_E_NOT_FOUND
+ * and VOUCH_E_STATE show a fault of the module, and other errors do not. */
 VOUCH_PG_IMPLEMENTS(module_check) vouch__pg_module_check;
 /* Adds the module to the settings of a start, or else the reason why it is
- * missing. */
+ * not installed. Any other cause is an error. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_module_add(const struct vouch_config *config, int holds_reads,
 		     struct vouch_deadline deadline,

@@ -53,8 +53,8 @@ static enum vouch_error_code library_find(const struct vouch_config *config,
 /* The dynamic linker only warns about a file that is no library. */
 static void complaint_hear(void *complaint, const char *line)
 {
-	if (strstr(line, "vouch.so"))
-		(void)vouch__error_set(complaint, VOUCH_E_ENGINE, "%s", line);
+	if (strstr(line, VOUCH_PG_MODULE_FILE))
+		(void)vouch__error_set(complaint, VOUCH_E_STATE, "%s", line);
 }
 
 enum vouch_error_code vouch__pg_module_check(const struct vouch_config *config,
@@ -67,6 +67,7 @@ enum vouch_error_code vouch__pg_module_check(const struct vouch_config *config,
 	const char *const linked[] = { "/usr/bin/env", "LD_BIND_NOW=1", preload,
 				       program,	       "--version",	NULL };
 	struct vouch_error complaint = { 0 };
+	enum vouch_error_code code;
 	int major;
 
 	VOUCH_PG_JOIN(program, config->bindir, "/postgres");
@@ -77,10 +78,12 @@ enum vouch_error_code vouch__pg_module_check(const struct vouch_config *config,
 					program);
 	VOUCH_TRY(library_find(config, major, path, error));
 	VOUCH_PG_JOIN(preload, "LD_PRELOAD=", path);
-	if (vouch__pg_tool_listen(config, linked, deadline, complaint_hear,
-				  &complaint, &complaint) == VOUCH_OK &&
-	    complaint.code == VOUCH_OK)
-		return VOUCH_OK;
+	code = vouch__pg_tool_listen(config, linked, deadline, complaint_hear,
+				     &complaint, error);
+	if (complaint.code == VOUCH_OK)
+		return code;
+	if (error)
+		memset(error, 0, sizeof(*error));
 	return vouch__error_set(error, complaint.code,
 				"PostgreSQL %d cannot load vouch.so: %s", major,
 				complaint.text);
@@ -88,21 +91,19 @@ enum vouch_error_code vouch__pg_module_check(const struct vouch_config *config,
 
 /* The module comes last, so that its hooks run first. */
 static enum vouch_error_code libraries_list(const struct vouch_config *config,
+					    const char *path,
 					    struct vouch_deadline deadline,
 					    char list[LIBRARIES_SIZE],
 					    struct vouch_error *error)
 {
-	const struct vouch_pg_major *major;
-	char path[PATH_MAX];
 	size_t used;
 
-	VOUCH_TRY(vouch__pg_major_read(config, &major, error));
-	VOUCH_TRY(library_find(config, major->number, path, error));
 	if (!vouch__pg_own_text(config, LIBRARIES, list, LIBRARIES_SIZE) &&
 	    !vouch__pg_configured_text(config, LIBRARIES, deadline, list,
 				       LIBRARIES_SIZE))
-		return vouch__error_set(error, VOUCH_E_CONFIG,
-					"could not read " LIBRARIES);
+		return vouch__error_set(error, VOUCH_E_ENGINE,
+					"could not read " LIBRARIES " from "
+					"PostgreSQL's configuration files");
 	used = strlen(list);
 	return vouch__build(list + used, LIBRARIES_SIZE - used, error,
 			    "%s\"%s\"", strspn(list, " \t") < used ? "," : "",
@@ -133,10 +134,14 @@ enum vouch_error_code vouch__pg_module_add(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
 	VOUCH_LOCAL_ARRAY(char, list, LIBRARIES_SIZE);
+	const struct vouch_pg_major *major;
 	struct vouch_error why = { 0 };
+	char path[PATH_MAX];
 
-	if (libraries_list(config, deadline, list, &why) != VOUCH_OK)
+	VOUCH_TRY(vouch__pg_major_read(config, &major, error));
+	if (library_find(config, major->number, path, &why) != VOUCH_OK)
 		return reason_add(settings, why.text, error);
+	VOUCH_TRY(libraries_list(config, path, deadline, list, error));
 	VOUCH_TRY(vouch__pg_settings_add(settings, LIBRARIES, list, error));
 	VOUCH_TRY(vouch__pg_settings_add(settings, VOUCH_PG_MEMBER_ROLE,
 					 config->repl_user, error));

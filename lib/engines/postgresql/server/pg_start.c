@@ -462,8 +462,9 @@ static enum vouch_error_code settings_try(const struct vouch_config *config,
 	return code;
 }
 
-/* An incompatible module can fail in any way, even without a message. Only a
- * start without the module shows whether it was the cause. */
+/* A standby without the module still acknowledges commits, and shows its WAL.
+ * Any other error fails the start, because a second attempt might succeed by
+ * chance, and would then lack the guarantee. */
 static enum vouch_error_code module_try(const struct vouch_config *config,
 					struct vouch_pg_settings *settings,
 					const struct vouch_start *start,
@@ -476,13 +477,11 @@ static enum vouch_error_code module_try(const struct vouch_config *config,
 				    ? strstr(error->text, ": ")
 				    : NULL;
 
-	if (code != VOUCH_E_ENGINE ||
-	    !vouch__pg_module_omit(settings,
-				   cause ? cause + 2 : "the start failed"))
+	if (!cause || !strstr(cause, VOUCH_PG_MODULE_FILE) ||
+	    !vouch__pg_module_omit(settings, cause + 2))
 		return code;
 	VOUCH_TRY(vacancy_wait(config, deadline, error));
-	if (error)
-		memset(error, 0, sizeof(*error));
+	memset(error, 0, sizeof(*error));
 	return settings_try(config, settings, start, deadline, error);
 }
 
