@@ -93,9 +93,9 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string"/>
 </parameter>
 <parameter name="server_module" required="0" reloadable="1">
-<longdesc lang="en">With "on", PostgreSQL loads vouch's server module. Clients then see a commit only when it is replicated, and a contract change needs no restart. A commit that waits for a standby can no longer be cancelled. If the module is missing or incompatible, the server starts without it, and is degraded. A change applies at each server's next start: run 'vouch restart'.</longdesc>
+<longdesc lang="en">With "on", PostgreSQL loads vouch's server module. Clients then see a commit only when it is replicated, and a contract change needs no restart. A commit that waits for a standby can no longer be cancelled. If the module is missing or incompatible, the server starts without it, and is not promoted. With "off", a query timeout can confirm a commit that a failover loses. A change applies at each server's next start: run 'vouch restart'.</longdesc>
 <shortdesc lang="en">Load the server module</shortdesc>
-<content type="string" default="off"/>
+<content type="string" default="on"/>
 </parameter>
 <parameter name="asynchronous_writers" required="0" reloadable="1">
 <longdesc lang="en">What the server module does with a commit whose synchronous_commit is weaker than "on". With "allow", it counts the commit, which a failover can lose. With "wait", the commit waits for the standbys like all others. A subscription's commits always wait. A change applies at each server's next start: run 'vouch restart'.</longdesc>

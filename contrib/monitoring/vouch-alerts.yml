@@ -46,6 +46,14 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: the WAL archive has a gap, and no backup can be recovered past it"
           description: "Take a new base backup of the primary. To see the missing files, run on any node: vouch doctor"
+      - alert: VouchModuleMissing
+        expr: max by (cluster) (replication_servers_without_module) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.cluster }}: a server runs without the server module, so a failover may be vetoed, or lose a commit after a query timeout"
+          description: "Once every node has this release of vouch, run on any node: vouch restart"
       - alert: VouchWraparoundAhead
         expr: max by (cluster, cause) (replication_wraparound_cause) and on (cluster) (replication_transaction_ids_left < 1e9 or replication_multixact_ids_left < 1e9)
         labels:

@@ -229,8 +229,8 @@ vouch__gate_repeat(struct vouch_context *context,
 	VOUCH_PRINT(request.id, "repeat-%" PRIu64, grant->epoch);
 	VOUCH_TRY(vouch__collect_records(context, &request, deadline, evidence,
 					 error));
-	evidence->claim =
-		(struct vouch_claim){ VOUCH_KIND_REPETITION, grant->epoch };
+	evidence->claim.kind = VOUCH_KIND_REPETITION;
+	evidence->claim.epoch = grant->epoch;
 	/* Each monitor asks again, so a veto is not journalled. */
 	VOUCH_TRY(vouch__gate_ask(evidence, error));
 	VOUCH_TRY(vouch__gate_pass(context, evidence, &permit, error));

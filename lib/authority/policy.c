@@ -286,7 +286,8 @@ static enum vouch_error_code step_decide(struct vouch_context *context,
 	VOUCH_COPY(evidence->request.id, step->request);
 	evidence->request.authorized =
 		is_chosen(context->config, step->kind) ? VOUCH_YES : VOUCH_NO;
-	evidence->claim = (struct vouch_claim){ step->kind, step->epoch };
+	evidence->claim.kind = step->kind;
+	evidence->claim.epoch = step->epoch;
 	evidence->offer.contract = step->wanted;
 	evidence->branch.directory.system_id = step->system_id;
 	code = vouch__gate_ask(evidence, error);

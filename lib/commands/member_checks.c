@@ -3,6 +3,7 @@
 #include "commands/members.h"
 #include "common/os/processes.h"
 
+#include "records/authority/module_requirement.h"
 #include "records/authority/operator_records.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
@@ -177,6 +178,39 @@ enum vouch_error_code authorized_check(struct vouch_context *context,
 		"authorization (P6-A3). To authorize the promotion of %s, run: "
 		"vouch authorize %s --reason=TEXT",
 		node, node);
+}
+
+enum vouch_error_code module_check(struct vouch_context *context,
+				   struct vouch_deadline deadline,
+				   const char *node, int is_restarted,
+				   struct vouch_error *error)
+{
+	const struct vouch_config *config = context->config;
+	struct vouch_module_state module = { 0 };
+	struct vouch_error why = { 0 };
+
+	if (!vouch__module_is_required(config))
+		return VOUCH_OK;
+	if (is_restarted && strcmp(node, config->node) == 0) {
+		if (context->engine->module_check(config, deadline, &why) ==
+		    VOUCH_OK)
+			return VOUCH_OK;
+	} else {
+		VOUCH_TRY(context->engine->module_observe(
+			config, vouch__config_member(config, node), deadline,
+			&module, error));
+		if (module.status == VOUCH_MODULE_ACTIVE ||
+		    (is_restarted && module.status == VOUCH_MODULE_OFF))
+			return VOUCH_OK;
+		VOUCH_PRINT(why.text, "%s",
+			    module.problem[0] ? module.problem
+					      : "it was off at the last start");
+	}
+	return vouch__error_set(error, VOUCH_E_STATE,
+				"%s could not be promoted, because it lacks "
+				"the server module: %.200s. To see how to fix "
+				"this, run: vouch doctor",
+				node, why.text);
 }
 
 static int collation_observe(struct vouch_context *context,

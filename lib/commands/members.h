@@ -76,6 +76,11 @@ authorized_check(struct vouch_context *context,
 		 const struct vouch_probe *probes,
 		 struct vouch_deadline deadline, const char *node,
 		 struct vouch_error *error);
+/* Fails if rule 695 would veto that member, now or after a restart of its
+ * server. Only this node's files show what a restart would load. */
+VOUCH_MUST_CHECK enum vouch_error_code
+module_check(struct vouch_context *context, struct vouch_deadline deadline,
+	     const char *node, int is_restarted, struct vouch_error *error);
 /* Fails if rule 855 would veto this node after a restart of its server. */
 VOUCH_MUST_CHECK enum vouch_error_code
 suspension_check(struct vouch_context *context, struct vouch_deadline deadline,

@@ -557,6 +557,7 @@ static void defaults_set(struct vouch_config *config)
 	config->authorization = VOUCH_AUTHORIZATION_PACEMAKER;
 	config->watchdog_accepted = VOUCH_NO;
 	config->text_order_accepted = VOUCH_NO;
+	config->loads_module = VOUCH_MODULE_BY_DEFAULT;
 	config->k = -1;
 	config->probe_timeout_ms = DEFAULT_PROBE_MS;
 	config->commit_timeout_s = DEFAULT_COMMIT_TIMEOUT_S;

@@ -28,6 +28,9 @@ struct vouch_member {
 	uint64_t locked_run;
 };
 
+/* The parameter server_module is not set, which release 0.4.0 reads as off. */
+enum { VOUCH_MODULE_BY_DEFAULT = 2 };
+
 struct vouch_config {
 	char name[VOUCH_NAME_SIZE];    /* of the replicated database: pgsql */
 	char engine[VOUCH_NAME_SIZE];  /* row of the engine table: postgresql */
@@ -59,7 +62,7 @@ struct vouch_config {
 	int retry_after_veto; /* after_veto=retry: asked again by the monitor */
 	int continues_alone;  /* without_standby=continue */
 	int rejoins_itself;   /* rejoin=automatic */
-	int loads_module;     /* server_module=on */
+	int loads_module; /* 0: off; 1: on; or VOUCH_MODULE_BY_DEFAULT */
 	int forces_synchronous_commit; /* asynchronous_writers=wait */
 	int holds_consumers;	       /* logical_consumers=wait */
 	int revokes_absent;	       /* absent_standby=revoke */

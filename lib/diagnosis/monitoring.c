@@ -286,6 +286,19 @@ static void findings_write(FILE *out, const struct look *snapshot)
 	}
 }
 
+static void modules_write(FILE *out, const struct look *snapshot)
+{
+	int count = 0;
+
+	VOUCH_EACH (module, snapshot->modules, snapshot->config->member_count)
+		count += module->status == VOUCH_MODULE_OFF ||
+			 module->status == VOUCH_MODULE_DEGRADED;
+	one(out, snapshot, "servers_without_module", "gauge",
+	    "Servers that lack the server module, although it is on. To load "
+	    "it, run: vouch restart",
+	    snapshot->config->loads_module ? count : -1);
+}
+
 static void wraparound_write(FILE *out, const struct look *snapshot)
 {
 	one(out, snapshot, "transaction_ids_left", "gauge",
@@ -368,6 +381,7 @@ void vouch__metrics_write(const struct look *snapshot, FILE *out)
 	    "decision.",
 	    (int64_t)tally->rejected);
 	findings_write(out, snapshot);
+	modules_write(out, snapshot);
 	wraparound_write(out, snapshot);
 	policies_write(out, snapshot);
 	losses_write(out, snapshot);

@@ -12,6 +12,7 @@
 #include "engines/postgresql/unprivileged.h"
 #include "kernel/decide.h"
 #include "kernel/scratch.h"
+#include "records/authority/module_requirement.h"
 #include "records/history/present_history.h"
 #include "standby/running_command.h"
 #include "standby/standby.h"
@@ -659,6 +660,21 @@ static void loss_measure(struct vouch_context *context, struct look *snapshot)
 		snapshot->summary.offer = *offer;
 }
 
+/* The evidence has only what this node's promotion needs, but vouch status
+ * judges every standby. */
+static void degraded_list(struct look *snapshot)
+{
+	struct vouch_claim *claim = &snapshot->evidence.claim;
+
+	if (claim->degraded_count > 0 ||
+	    !vouch__module_is_required(snapshot->config))
+		return;
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
+		if (snapshot->modules[i].status == VOUCH_MODULE_OFF ||
+		    snapshot->modules[i].status == VOUCH_MODULE_DEGRADED)
+			claim->degraded[claim->degraded_count++] = i;
+}
+
 void snapshot_situation_find(struct vouch_context *context,
 			     struct vouch_deadline deadline,
 			     struct look *snapshot)
@@ -668,6 +684,7 @@ void snapshot_situation_find(struct vouch_context *context,
 
 	if (!snapshot->is_evidence_known)
 		evidence_make(snapshot);
+	degraded_list(snapshot);
 	facts->evidence = &snapshot->evidence;
 	facts->verdict = &snapshot->verdict;
 	facts->resource = &snapshot->resource;

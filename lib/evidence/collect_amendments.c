@@ -165,7 +165,7 @@ vouch__collect_change(const struct vouch_cluster_grant *pending,
 	struct vouch_collection collection = { .evidence = evidence,
 					       .error = error };
 
-	evidence->claim = (struct vouch_claim){ VOUCH_KIND_AMEND, 0 };
+	evidence->claim = (struct vouch_claim){ .kind = VOUCH_KIND_AMEND };
 	VOUCH_TRY(vouch__collection_contract(
 		&collection, &evidence->offer.contract, settled));
 	return evidence->rows.condition == VOUCH_PRESENT

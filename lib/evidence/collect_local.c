@@ -309,8 +309,16 @@ void vouch__collect_offer(struct vouch_collection *collection)
 	}
 	if (vouch__local_pins(collection->context->engine, config,
 			      collection->deadline, &local,
-			      collection->error) == VOUCH_OK &&
-	    local.state == VOUCH_RUN_STANDBY) {
+			      collection->error) != VOUCH_OK)
+		return;
+	/* A standby that rejects connections shows only its command line. */
+	collection->lacks_module =
+		local.awaits_hot_standby
+			? local.module.status == VOUCH_MODULE_OFF
+			: local.module.status != VOUCH_MODULE_ACTIVE &&
+				  (local.state == VOUCH_RUN_STANDBY ||
+				   local.state == VOUCH_RUN_WRITABLE);
+	if (local.state == VOUCH_RUN_STANDBY) {
 		collection->run = local.start_generation;
 		collection->awaits_hot_standby = local.awaits_hot_standby;
 		offer->pinned = local.contract_pinned == VOUCH_YES

@@ -41,6 +41,7 @@ struct vouch_collection {
 	int notes_unread;	/* the node attributes were not read */
 	uint64_t run;		/* start of this node's server */
 	int awaits_hot_standby; /* that server rejects queries */
+	int lacks_module; /* it runs, and has not shown an active module */
 	struct {
 		uint64_t epoch;
 		uint64_t run; /* start of its server; 0: unknown */
@@ -191,6 +192,10 @@ vouch__collection_same_wal(struct vouch_collection *collection,
 void vouch__collect_disconnections(struct vouch_collection *collection,
 				   const struct vouch_notes_told *published);
 void vouch__collect_suspension(struct vouch_collection *collection);
+
+/* --- collect_module.c: the server module ---------------------------------- */
+
+void vouch__collect_modules(struct vouch_collection *collection);
 
 /* --- collect_text_order.c: collation versions ----------------------------- */
 

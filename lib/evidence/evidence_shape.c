@@ -215,6 +215,7 @@ static VOUCH_TABLE(offer, vouch_offer,
 static VOUCH_TABLE(claim, vouch_claim,
 	ENUM(vouch_claim, kind, claim),
 	U64(vouch_claim, epoch),
+	LIST(vouch_claim, degraded, degraded_count, NODES),
 );
 
 /* --- witnesses ------------------------------------------------------------ */

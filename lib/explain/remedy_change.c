@@ -760,7 +760,7 @@ void vouch__restart_suppose(const struct vouch_evidence *evidence, uint32_t k,
 	struct vouch_probe *own = &changed->nodes[self].probe;
 
 	evidence_copy(changed, evidence);
-	changed->claim = (struct vouch_claim){ VOUCH_KIND_PROMOTION, 0 };
+	changed->claim.kind = VOUCH_KIND_PROMOTION;
 	changed->offer.pinned = VOUCH_YES;
 	changed->offer.contract.k = k;
 	own->in_recovery = own->log_exhausted = VOUCH_YES;

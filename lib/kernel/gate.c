@@ -58,6 +58,34 @@ static struct vouch_judgement repetition(const struct vouch_evidence *evidence)
 		      : vouch__fails(VOUCH_R_REPEAT_UNKNOWN, self, epoch, 0);
 }
 
+/* Rule 695. Without the module, a query timeout makes the new primary confirm a
+ * commit that the next failover can lose. */
+static int module_rule(const struct vouch_evidence *evidence,
+		       struct vouch_verdict *verdict)
+{
+	const struct vouch_claim *claim = &evidence->claim;
+	const uint8_t self = evidence->request.candidate;
+
+	/*@
+	  loop invariant 0 <= i <= VOUCH_NODES_MAX;
+	  loop invariant \forall integer n; 0 <= n < i ==>
+	    evidence->claim.degraded[n] != self;
+	  loop assigns i;
+	  loop variant VOUCH_NODES_MAX - i;
+	*/
+	for (uint32_t i = 0; i < claim->degraded_count && i < VOUCH_NODES_MAX;
+	     i++) {
+		if (claim->degraded[i] == self)
+			return vouch__rule_apply(
+				verdict, VOUCH_RULE_MODULE,
+				vouch__fails(VOUCH_R_MODULE_MISSING, self, 0, 0));
+	}
+	return claim->degraded_count == 0 ||
+	       vouch__rule_apply(
+		       verdict, VOUCH_RULE_MODULE,
+		       vouch__holds(VOUCH_R_MODULE_LOADED, self, 0, 0));
+}
+
 /* Every part is examined, so that a veto names all that is missing. */
 static int grant_rules(const struct vouch_evidence *evidence,
 		       struct vouch_verdict *verdict)
@@ -88,7 +116,8 @@ static int gate_rules(const struct vouch_evidence *evidence,
 		return grant_rules(evidence, verdict) &&
 		       vouch__resume_rules(evidence, verdict) &&
 		       (evidence->claim.kind != VOUCH_KIND_PROMOTION ||
-			vouch__raise_rule(evidence, verdict));
+			(vouch__raise_rule(evidence, verdict) &&
+			 module_rule(evidence, verdict)));
 	return vouch__history_rules(evidence, verdict) &&
 	       vouch__policy_rules(evidence, verdict) &&
 	       vouch__resume_rules(evidence, verdict);

@@ -263,7 +263,7 @@ static int is_start_for_promotion(void)
 static int is_before_lowering(void)
 {
 	return agent_notify_is("pre", "stop") &&
-	       has_value("OCF_RESKEY_server_module", "on") &&
+	       !has_value("OCF_RESKEY_server_module", "off") &&
 	       has_value("OCF_RESKEY_without_standby", "continue") &&
 	       !agent_is_any_planned("start") &&
 	       !agent_is_any_planned("demote") &&

@@ -217,6 +217,7 @@ static void checks_publish(struct agent *agent, int checks_cib)
 	struct vouch_error error = { 0 };
 
 	agent->deadline = vouch__deadline_in(RENEW_MS);
+	agent_module_require(agent);
 	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK ||
 	    vouch__readiness_publish(&context, agent->deadline, &error) !=
 		    VOUCH_OK ||
@@ -232,7 +233,9 @@ static void checks_publish(struct agent *agent, int checks_cib)
 
 void agent_readiness_request(struct agent_run *run)
 {
-	if (!agent_is_unmanaged(run->agent))
+	if (agent_is_unmanaged(run->agent))
+		agent_module_require(run->agent);
+	else
 		agent_job_request(AGENT_JOB_READINESS);
 }
 

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file releases the reads that the server module holds.
+ * This file releases the reads that the server module holds, and finds out
+ * whether a promotion requires the module.
  */
 #include "authority/held_reads.h"
+#include "records/authority/module_requirement.h"
 #include "resource/machine/run.h"
 
 /* A standby connects to its new primary within this time. */
@@ -26,4 +28,54 @@ void agent_reads_review(struct agent_run *run)
 {
 	if (run->local.module.holds_reads || vouch__may_hold_reads(run->config))
 		agent_held_reads_review(run);
+}
+
+static enum vouch_module_status module_status(const struct agent *agent,
+					      const struct vouch_member *member)
+{
+	struct vouch_module_state module;
+
+	return agent->engine->module_observe(
+		       &agent->config, member,
+		       agent_within(agent, agent->config.probe_timeout_ms),
+		       &module, VOUCH_IGNORED) == VOUCH_OK
+		       ? module.status
+		       : VOUCH_MODULE_UNKNOWN;
+}
+
+int agent_module_is_pending(const struct agent *agent)
+{
+	return agent->config.loads_module &&
+	       !vouch__module_is_required(&agent->config);
+}
+
+void agent_module_require(const struct agent *agent)
+{
+	const struct vouch_config *config = &agent->config;
+
+	if (!agent_module_is_pending(agent))
+		return;
+	VOUCH_EACH (member, config->members,
+		    config->member_count - config->kept_count)
+		if (module_status(agent, member) != VOUCH_MODULE_ACTIVE)
+			return;
+	if (AGENT_WARN(vouch__state_note_since(
+		    config, VOUCH_FILE_MODULE_REQUIRED, &warning)))
+		agent_log("every member has loaded the server module, so a "
+			  "server without it is no longer promoted (P6-S3)");
+}
+
+/* The module was installed or turned on after the start of this server. */
+int fact_could_load_module(const struct agent_run *run)
+{
+	enum vouch_module_status status;
+
+	if (!vouch__module_is_required(run->config))
+		return 0;
+	status = module_status(run->agent, NULL);
+	return (status == VOUCH_MODULE_OFF ||
+		status == VOUCH_MODULE_DEGRADED) &&
+	       run->agent->engine->module_check(run->config,
+						agent_share(run->agent, 1, 6),
+						VOUCH_IGNORED) == VOUCH_OK;
 }

@@ -47,6 +47,9 @@
 	  "every start, promotion and monitor",                                \
 	  "the WAL may have commits that the server module must hide",         \
 	  "when another primary has replicated this node's WAL")               \
+	X(MODULE_REQUIRED, "module-required", 1,                               \
+	  "the first start, or the agent after an upgrade", "every decision",  \
+	  "a server without the server module is not promoted", "never")       \
 	X(CONTRACT, "contract", 1, "a start or a live change",                 \
 	  "the agent and every command",                                       \
 	  "the synchronous replication contract that the server runs with",    \

@@ -292,6 +292,9 @@ ROW(READY_CHECKSUM, STAY, 0, "@n has data checksum failures, or does not report 
 ROW(READY_UNPINNED, STAY, 0, "The server on @n was not started by the resource agent.", "@n was not started by the resource agent")
 ROW(READY_TEXT_ORDER, STAY, 0, "@n has a different collation version than the last primary, so its indexes would be corrupt.",
     "@n has a different collation version", ADVICE(COLLATION))
+ROW(MODULE_MISSING, STAY, 0, "PostgreSQL on @n runs without the server module, so it could confirm a commit that no standby has.",
+    "@n runs without the server module",
+    "Fix the cause that 'vouch doctor' shows. Then, to restart PostgreSQL and repeat the promotion, run on @c:", AGAIN, ADVICE(NO_LOSS))
 #undef MAY_WRITE
 #undef AGAIN
 /* clang-format on */

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The cases of rules 860 to 870: live contract changes, and promotions during and after them."""
+"""The cases of the server module: rules 860 to 870 for live contract changes, and rule 695 for a server without the module."""
 from typing import Any
 
 from cases import case, contract, fenced, grant, node, probe, set_k, site_state
@@ -91,3 +91,15 @@ def _(d: Any) -> None:
     """The standbys' WAL still has k=1."""
     set_k(d, 0)
     d["contracts"] = [row(1, contract(1)), row(PENDING + 1, contract(0))]
+
+
+@case("candidate-without-the-module", "veto 695", lambda: claimed(fenced()))
+def _(d: Any) -> None:
+    """After a query timeout, n2 would confirm a commit that no standby has."""
+    d["claim"]["degraded"] = ["n2"]
+
+
+@case("other-standby-without-the-module", "permit", lambda: claimed(fenced()))
+def _(d: Any) -> None:
+    """A standby needs no module to show its WAL."""
+    d["claim"]["degraded"] = ["n3"]

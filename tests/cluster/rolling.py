@@ -25,11 +25,11 @@ def all_stream(it: Lab, count: int = 2) -> bool:
     return primary is not None and it.streaming(primary) == count
 
 
-def upgrade(it: Lab, node: str) -> None:
+def upgrade(it: Lab, node: str, stage: str = STAGE) -> None:
     standby(it, node, True)
     it.wait_for("the server of %s is stopped, and another one is the primary" % node,
                 lambda: is_stopped(it, node) and it.promoted() is not None)
-    it.run("stage", node, STAGE)
+    it.run("stage", node, stage)
     standby(it, node, False)
     it.wait_for("%s streams or is streamed to" % node, lambda: all_stream(it))
 

@@ -67,6 +67,53 @@ def before_majority(report):
         verified(report, it, "before majority")
 
 
+def without_module(report):
+    """0.4.0 runs without the server module. n1 is upgraded in place, and cannot load the module at first."""
+    def has_module(node):
+        return '"active": true' in (it.sql(node, "select current_setting('vouch.state', true)") or "")
+
+    def printed(node, command):
+        return " ".join(it.on(node, "vouch", command, check=False).stdout.split())
+
+    def is_required(node):
+        return it.on(node, "test", "-e", "/var/lib/vouch/pgsql/module-required", check=False).returncode == 0
+
+    with lab("uw", "--frugal", "--unlink-agents", "--server-module", "off", stage=releases.stage(releases.PREVIOUS)) as it:
+        it.on("n1", "crm_resource", "--resource", "pgsql", "--delete-parameter", "server_module")
+        for node in NODES:
+            it.on(node, "sed", "-i", "/^server_module/d", "/etc/vouch/pgsql.conf")
+        it.run("workload", "start", "--rate", "10")
+        upgrade(it, "n3")
+        report.check("without module: only the upgraded node loads the module", [has_module(n) for n in NODES] == [False, False, True])
+        failover(report, it, "n1", "n3", "from 0.4.0 to the only node with the module")
+        admitted(it)
+        plan = it.on("n3", "vouch", "contract", "set", "--k=2", "--dry-run", check=False)
+        report.check("without module: beside 0.4.0, a contract change needs a restart", "earlier release" in plan.stdout + plan.stderr, plan)
+        failover(report, it, "n3", "n2", "from the only node with the module to 0.4.0")
+        it.run("stage", "n1", STAGE)
+        failover(report, it, "n2", "n1", "to an upgraded node whose server has no module")
+        started = it.sql("n1", "select pg_postmaster_start_time()")
+        upgrade(it, "n2")
+        status = printed("n2", "status")
+        report.check("without module: status reports the missing guarantee, and the fix",
+                     "a query timeout can confirm a commit" in status and "run: vouch restart n1" in status, status)
+        report.check("without module: so do the metrics", 'servers_without_module{cluster="pgsql"} 1' in printed("n2", "metrics"))
+        report.check("without module: the primary keeps running", it.sql("n1", "select pg_postmaster_start_time()") == started)
+        it.run("module", "hide", "n1")
+        failover(report, it, "n1", "n2", "from the last server without the module")
+        report.check("without module: the veto has not begun", not has_module("n1") and not any(map(is_required, NODES)))
+        it.run("module", "restore", "n1")
+        it.on("n2", "vouch", "--yes", "restart", "n1", timeout=200)
+        report.check("without module: every server has the module, and every node requires it",
+                     it.becomes(lambda: all(has_module(node) and is_required(node) for node in NODES)))
+        failover(report, it, "n2", "n1", "when all have the module")
+        it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "server_module", "--parameter-value", "on")
+        upgrade(it, "n3", releases.stage(releases.PREVIOUS))
+        failover(report, it, "n1", "n3", "to a node that was downgraded to 0.4.0")
+        report.check("without module: 0.4.0 keeps the module, and reads the history", has_module("n3") and "n3" in printed("n3", "history"))
+        verified(report, it, "without module")
+
+
 def join(report):
     """The earlier release sends the configuration files in its invitation. The joining nodes have none."""
     with lab("uj", "--frugal", "--no-database", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
@@ -101,5 +148,6 @@ def cascade(report):
 
 if __name__ == "__main__":
     if releases.is_here(releases.WITHOUT_WITNESSES):
-        sys.exit(main({"rolling": rolling, "before-majority": before_majority, "join": join, "cascade": cascade}))
+        sys.exit(main({"rolling": rolling, "before-majority": before_majority, "without-module": without_module, "join": join,
+                       "cascade": cascade}))
     print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_WITNESSES)

@@ -23,6 +23,7 @@ static void parameter_define(const char *name, const char *value)
 static void parameters_define(const struct schedule *schedule)
 {
 	char members[256] = "";
+	int names_module = 0;
 
 	VOUCH_EACH (node, sim_nodes, sim_node_count)
 		vouch__append(members, sizeof(members), " ", "%s=%s",
@@ -30,8 +31,13 @@ static void parameters_define(const struct schedule *schedule)
 	parameter_define("members", members);
 	parameter_define("pgdata", SIM_PGDATA);
 	parameter_define("bindir", SIM_BINDIR);
-	VOUCH_EACH (parameter, schedule->parameters, schedule->parameter_count)
+	VOUCH_EACH (parameter, schedule->parameters, schedule->parameter_count) {
 		parameter_define(parameter->name, parameter->value);
+		names_module |= strcmp(parameter->name, "server_module") == 0;
+	}
+	/* A schedule has the server module only if it asks for it. */
+	if (!names_module)
+		parameter_define("server_module", "off");
 }
 
 void node_install(int node)

@@ -43,7 +43,7 @@ class Pair:
             if AS_OWNER:
                 os.chown(self.path(node), OWNER.pw_uid, OWNER.pw_gid)
             with open(self.path(node) + ".conf", "w", encoding="utf-8") as out:
-                out.write("name=pgsql\nmanager=none\nk=1\nmembers=%s\nbindir=%s\npgdata=%s/data\nsocket_dir=%s\n"
+                out.write("name=pgsql\nmanager=none\nk=1\nserver_module=off\nmembers=%s\nbindir=%s\npgdata=%s/data\nsocket_dir=%s\n"
                           "state_dir=%s/state\nsystem_user=%s\n" % (members, bindir, *[self.path(node)] * 3, OWNER.pw_name))
         self.run("initdb", "-D", self.path("n1") + "/data", "-U", OWNER.pw_name, "-A", "trust", "--no-sync")
         with open(self.path("n1") + "/data/postgresql.conf", "a", encoding="utf-8") as out:

@@ -312,6 +312,9 @@ static enum vouch_error_code prepare(struct contract_setting *it)
 	/* The restart ends in a promotion of this node. */
 	VOUCH_TRY(authorized_check(&it->context, it->snapshot.probes,
 				   it->deadline, it->config->node, &it->error));
+	if (!it->facts.is_live)
+		VOUCH_TRY(module_check(&it->context, it->deadline,
+				       it->config->node, 1, &it->error));
 	VOUCH_TRY(live_prepare(it));
 	VOUCH_TRY(record_await(it));
 	/* The restart is in place, so it destroys nothing. The inventory has a

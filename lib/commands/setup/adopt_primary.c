@@ -78,6 +78,9 @@ static enum vouch_error_code adopt(struct adoption *adoption)
 	if (!adoption->is_planned)
 		VOUCH_TRY(vouch__adoption_check(&adoption->context,
 						adoption->deadline, error));
+	/* The adopted server is restarted, and must then be promoted again. */
+	if (!adoption->is_planned && config->loads_module)
+		VOUCH_TRY(vouch__pg_module_require(config, error));
 	VOUCH_TRY(vouch__managers_check(config, error));
 	VOUCH_TRY(publications_check(config, 1, adoption->deadline, error));
 	if (!adoption->is_planned)

@@ -1,42 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* This file turns the server module on for a new cluster, and checks that a
- * joining node has it. */
+/* This file checks that a new or joining node has the server module, and names
+ * the module in the plan. */
 #include "commands/setup/setup_run.h"
 #include "engines/postgresql/unprivileged.h"
 
-/* An adopted database keeps the behaviour that its clients know. */
-static enum vouch_error_code default_put(struct setup_run *it, const char *key,
-					 const char *value)
-{
-	if (it->epoch != 0 || vouch__parameter_get(&it->parameters, key))
-		return VOUCH_OK;
-	VOUCH_TRY(
-		vouch__parameter_put(&it->parameters, key, value, &it->error));
-	return setup_configure(it);
-}
-
 enum vouch_error_code setup_module_choose(struct setup_run *it)
 {
-	if (it->config->loads_module)
-		VOUCH_TRY(vouch__pg_module_require(it->config, &it->error));
-	else if (it->context.engine->module_check(it->config, setup_soon(),
-						  VOUCH_IGNORED) == VOUCH_OK)
-		VOUCH_TRY(default_put(it, "server_module", "on"));
 	return it->config->loads_module
-		       ? default_put(it, "logical_consumers", "wait")
+		       ? vouch__pg_module_require(it->config, &it->error)
 		       : VOUCH_OK;
 }
 
 void setup_module_offer(const struct setup_run *it, FILE *out)
 {
-	if (it->config->loads_module) {
-		(void)fputs(
-			"module     on; to decline, add server_module=off\n",
-			out);
-		return;
-	}
-	(void)fputs("module     off: a query timeout can confirm a commit that "
-		    "a failover then loses\n",
+	(void)fputs(it->config->loads_module
+			    ? "module     on; to decline, add "
+			      "server_module=off\n"
+			    : "module     off: a query timeout can confirm a "
+			      "commit that a failover then loses\n",
 		    out);
 }
 

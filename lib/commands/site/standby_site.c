@@ -274,6 +274,8 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 				 VOUCH_RULE_OTHERS));
 	VOUCH_TRY(findings_check(it, trial, VOUCH_RULE_ENFORCED,
 				 VOUCH_RULE_ENFORCED));
+	VOUCH_TRY(module_check(&it->context, site_soon(), it->config->node, 0,
+			       &it->error));
 	if (primary < it->view.both.member_count)
 		VOUCH_TRY(text_order_check(&both, site_soon(),
 					   it->view.both.members[primary].name,

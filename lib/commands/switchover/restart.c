@@ -147,6 +147,16 @@ static enum vouch_error_code standbys_await(struct restart *it)
 		       : missing_report(it, missing);
 }
 
+/* Fails unless that member could be promoted when the primary's turn comes. */
+static enum vouch_error_code promotion_check(struct restart *it, uint32_t i,
+					     struct vouch_error *error)
+{
+	VOUCH_TRY(authorized_check(&it->context, it->probes, it->wait.deadline,
+				   name_of(it, i), error));
+	return module_check(&it->context, it->wait.deadline, name_of(it, i),
+			    it->chosen[i], error);
+}
+
 /* Chooses the standby with the most WAL among those that may be promoted. */
 static enum vouch_error_code next_find(struct restart *it)
 {
@@ -160,16 +170,12 @@ static enum vouch_error_code next_find(struct restart *it)
 		     vouch__probe_end(&it->probes[i]) <=
 			     vouch__probe_end(&it->probes[it->next])))
 			continue;
-		if (authorized_check(&it->context, it->probes,
-				     it->wait.deadline, name_of(it, i),
-				     VOUCH_IGNORED) == VOUCH_OK)
+		if (promotion_check(it, i, VOUCH_IGNORED) == VOUCH_OK)
 			it->next = i;
 	}
 	return it->next != it->primary
 		       ? VOUCH_OK
-		       : authorized_check(&it->context, it->probes,
-					  it->wait.deadline,
-					  name_of(it, it->next), &it->error);
+		       : promotion_check(it, it->next, &it->error);
 }
 
 static enum vouch_error_code cluster_check(struct restart *it)
@@ -299,9 +305,7 @@ static void in_place_prefer(struct restart *it)
 	impact_free(&trial);
 	time_begin(it);
 	if (loses &&
-	    authorized_check(&it->context, it->probes, it->wait.deadline,
-			     name_of(it, it->primary),
-			     VOUCH_IGNORED) == VOUCH_OK) {
+	    promotion_check(it, it->primary, VOUCH_IGNORED) == VOUCH_OK) {
 		it->next = it->primary;
 		it->stays = 1;
 	}
@@ -614,8 +618,7 @@ static enum vouch_error_code in_place_restart(struct restart *it)
 			name_of(it, it->primary));
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(vouch__witnesses_check(&it->context, &it->error));
-	VOUCH_TRY(authorized_check(&it->context, it->probes, it->wait.deadline,
-				   name_of(it, it->primary), &it->error));
+	VOUCH_TRY(promotion_check(it, it->primary, &it->error));
 	VOUCH_TRY(server_restart(it, it->primary));
 	do
 		it->primary = vouch__primary_await(

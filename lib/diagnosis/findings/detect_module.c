@@ -153,12 +153,16 @@ int detect_module_pending(struct detection *it)
 	const struct look *snapshot = it->snapshot;
 	char names[VOUCH_NAMES_SIZE], text[DOCTOR_TEXT_SIZE];
 	char command[VOUCH_TEXT_SIZE] = "vouch restart";
+	char advice[DOCTOR_TEXT_SIZE];
 	const char *parameter = NULL, *first;
+	int is_missing = 0;
 
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++) {
 		if (!pending_parameter(snapshot, i))
 			continue;
-		parameter = pending_parameter(snapshot, i);
+		if (!is_missing)
+			parameter = pending_parameter(snapshot, i);
+		is_missing |= snapshot->modules[i].status == VOUCH_MODULE_OFF;
 		it->about->nodes[it->about->count++] = i;
 	}
 	if (!parameter)
@@ -167,12 +171,19 @@ int detect_module_pending(struct detection *it)
 	if (is_alone(snapshot) || it->about->count == 1)
 		restart_advise(snapshot, it->about->nodes[0], command);
 	vouch__facts_names(it->facts, it->about, "and", names);
-	VOUCH_PRINT(text, "PostgreSQL on %s needs a restart to apply %s", names,
-		    parameter);
+	VOUCH_PRINT(text, "PostgreSQL on %s needs a restart to apply %s%s",
+		    names, parameter,
+		    is_missing ? ". Until then, a query timeout can confirm a "
+				 "commit that a failover loses"
+			       : "");
 	say(it, "%s", text);
-	fix(it, "On %s, run: %s", first, command);
-	vouch__append(text, sizeof(text), ". ", "On %s, run: %s", first,
-		      command);
+	/* Release 0.4.0 does not load the module by default. */
+	VOUCH_PRINT(advice, "%s %s, run: %s",
+		    is_missing ? "Once every node has this release of vouch, on"
+			       : "On",
+		    first, command);
+	fix(it, "%s", advice);
+	vouch__append(text, sizeof(text), ". ", "%s", advice);
 	remark(it, text);
 	return FOUND;
 }

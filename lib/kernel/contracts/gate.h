@@ -24,6 +24,13 @@ static struct vouch_judgement repetition(const struct vouch_evidence *evidence);
 
 /*@
   RULES_OF(evidence, verdict);
+  ensures \result != 0 ==> HasModule(evidence);
+*/
+static int module_rule(const struct vouch_evidence *evidence,
+		       struct vouch_verdict *verdict);
+
+/*@
+  RULES_OF(evidence, verdict);
   ensures \result != 0 ==> GrantRules(evidence);
 */
 static int grant_rules(const struct vouch_evidence *evidence,

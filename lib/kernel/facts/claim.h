@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* What a request asks for, and the rule for a grant that is recorded again. */
+/* What a request asks for, and the rules that read nothing else. */
 #ifndef VOUCH_KERNEL_FACTS_CLAIM_H
 #define VOUCH_KERNEL_FACTS_CLAIM_H
 
@@ -34,12 +34,18 @@ enum vouch_claim_kind {
 struct vouch_claim {
 	enum vouch_claim_kind kind;
 	uint64_t epoch; /* of the grant that a repetition records again */
+	/* The nodes whose server must have the server module, and has not shown
+	 * that the module is active. A promotion examines only its candidate. */
+	uint32_t degraded_count;
+	uint8_t degraded[VOUCH_NODES_MAX];
 };
 
 #define VOUCH_CLAIM_RULES(X)                                                   \
 	X(690, REPETITION, REQUIRED, "claim.repetition", "P6-A1",              \
 	  "a grant that is restored to the CIB is this node's newest grant, "  \
-	  "and the CIB has no later grant")
+	  "and the CIB has no later grant")                                    \
+	X(695, MODULE, REQUIRED, "claim.module", "P6-S3",                      \
+	  "the candidate runs with the server module, if that is required")
 
 #define VOUCH_CLAIM_REASONS(X)                                                 \
 	X(REPEATED, "the journal of @n has the grant of epoch @a", "")         \
@@ -49,6 +55,11 @@ struct vouch_claim {
 	X(REPEAT_OUTDATED,                                                     \
 	  "the CIB has a grant of epoch @b, which is not "                     \
 	  "older than epoch @a",                                               \
-	  "request a promotion")
+	  "request a promotion")                                               \
+	X(MODULE_LOADED, "the server on @n runs with the server module", "")   \
+	X(MODULE_MISSING,                                                      \
+	  "the server on @n runs without the server module, so it could "      \
+	  "confirm a commit that no standby has",                              \
+	  "restart @n with the server module, or set server_module=off")
 
 #endif

@@ -50,6 +50,10 @@
       e->grants[g].source == VOUCH_SOURCE_CLUSTER ==>
       e->grants[g].epoch < e->claim.epoch);
 
+  predicate HasModule{L}(struct vouch_evidence *e) =
+    \forall integer n; 0 <= n < e->claim.degraded_count && n < VOUCH_NODES_MAX ==>
+      e->claim.degraded[n] != e->request.candidate;
+
   predicate GrantRules{L}(struct vouch_evidence *e) =
     Repeats(e) && Witnessed(e) && OfOneHistory(e) && MayBranch(e) &&
     SitesAgree(e);
@@ -59,7 +63,8 @@
     (e->claim.kind == VOUCH_KIND_AMEND ==>
       OfOneHistory(e) && SitesAgree(e) && OnePrimary(e) && MayAmend(e)) &&
     (!ByPolicy(e) && e->claim.kind != VOUCH_KIND_AMEND ==> GrantRules(e)) &&
-    (e->claim.kind == VOUCH_KIND_PROMOTION ==> KeepsRaise(e)) && ResumeSafe(e);
+    (e->claim.kind == VOUCH_KIND_PROMOTION ==> KeepsRaise(e) && HasModule(e)) &&
+    ResumeSafe(e);
 */
 
 #endif

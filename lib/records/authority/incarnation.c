@@ -379,6 +379,10 @@ vouch__incarnation_settle(const struct vouch_config *config,
 				      error));
 	} else if (code == VOUCH_E_NOT_FOUND) {
 		VOUCH_PRINT(reason, "no incarnation was recorded");
+		/* No release has run here before (module_requirement.h). */
+		if (vouch__state_is_there(config, VOUCH_FILE_MARK) == VOUCH_NO)
+			VOUCH_TRY(vouch__state_note_since(
+				config, VOUCH_FILE_MODULE_REQUIRED, error));
 	} else if (code != VOUCH_E_CORRUPT && code != VOUCH_E_MALFORMED) {
 		return code;
 	} else {

@@ -132,6 +132,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 			: VOUCH_NO;
 	testimony->stores_announcements = 1;
 	testimony->reads_amendments = testimony->admits_members = 1;
+	testimony->defaults_to_module = 1;
 	testimony->stores_grants =
 		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
 	vouch__announcement_load(context->config, &testimony->announcement);
@@ -303,7 +304,9 @@ static void releases_list(const struct vouch_config *config,
 	}
 }
 
-static int reads_amendments(const struct seen *seen,
+/* A standby watches for live changes only while its agent loads the module. */
+static int reads_amendments(const struct vouch_config *config,
+			    const struct seen *seen,
 			    const struct vouch_notes_told *told,
 			    const char *node)
 {
@@ -311,7 +314,9 @@ static int reads_amendments(const struct seen *seen,
 
 	vouch__testimony_of(told, node, &testimony);
 	if (testimony.told)
-		return testimony.reads_amendments;
+		return testimony.reads_amendments &&
+		       (testimony.defaults_to_module ||
+			config->loads_module != VOUCH_MODULE_BY_DEFAULT);
 	return vouch__names_have(seen->amending, seen->amending_count, node);
 }
 
@@ -323,7 +328,7 @@ const char *vouch__unamendable_member(const struct vouch_config *config,
 	seen_load(config, &seen);
 	VOUCH_EACH (member, config->members, config->member_count)
 		if (strcmp(member->name, config->node) != 0 &&
-		    !reads_amendments(&seen, told, member->name))
+		    !reads_amendments(config, &seen, told, member->name))
 			return member->name;
 	return NULL;
 }
@@ -338,7 +343,7 @@ static void amending_list(const struct vouch_config *config,
 	memset(seen->amending, 0, sizeof(seen->amending));
 	seen->amending_count = 0;
 	VOUCH_EACH (member, config->members, config->member_count)
-		if (reads_amendments(before, told, member->name))
+		if (reads_amendments(config, before, told, member->name))
 			memcpy(seen->amending[seen->amending_count++],
 			       member->name, strlen(member->name));
 }
@@ -572,7 +577,7 @@ struct granted {
 		int is_present;
 		struct vouch_announcement is;
 	} announced;
-	int amends, admits;
+	int amends, admits, defaults_to_module;
 };
 
 static VOUCH_TABLE(witness_shape, witness,
@@ -594,6 +599,7 @@ static VOUCH_TABLE(granted_shape, granted,
 		     announced_shape, VOUCH_MAY_LACK),
 	VOUCH_OPTIONAL(granted, amends, "amends", MARK),
 	VOUCH_OPTIONAL(granted, admits, "admits", MARK),
+	VOUCH_OPTIONAL(granted, defaults_to_module, "module", MARK),
 );
 
 enum vouch_error_code vouch__testimony_put(struct json_object *notes,
@@ -607,6 +613,7 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		{ testimony->stores_announcements, testimony->announcement },
 		testimony->reads_amendments,
 		testimony->admits_members,
+		testimony->defaults_to_module,
 	};
 
 	VOUCH_EACH (grant, testimony->grants, testimony->count)
@@ -644,6 +651,7 @@ void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 	testimony->announcement = granted.announced.is;
 	testimony->reads_amendments = granted.amends;
 	testimony->admits_members = granted.admits;
+	testimony->defaults_to_module = granted.defaults_to_module;
 	testimony->stores_grants = json_object_object_get_ex(
 		json_object_array_get_idx(granted.grants, 0), STORES, NULL);
 }

@@ -32,6 +32,7 @@ struct vouch_testimony {
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
 	int reads_amendments, admits_members; /* 0: an earlier release */
+	int defaults_to_module; /* 0: release 0.4.0 or earlier */
 	int stores_grants; /* it takes part in authority/majority.c */
 };
 

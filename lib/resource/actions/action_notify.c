@@ -258,4 +258,6 @@ void agent_change_finish(struct agent_run *run)
 	if (!is_standby)
 		agent_admit_soon(run->agent);
 	agent_site_request(run->agent);
+	if (agent_module_is_pending(run->agent))
+		agent_readiness_request(run);
 }

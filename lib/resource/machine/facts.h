@@ -66,6 +66,7 @@
 	FIND(contract_is_outdated, struct vouch_terms) \
 	FACT(contract_is_settled) \
 	FACT(contract_was_raised) \
+	FACT(could_load_module) \
 	FACT(has_active_module) \
 	FACT(has_old_settings) \
 	FACT(lacks_contract) \

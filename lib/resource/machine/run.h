@@ -146,6 +146,10 @@ int agent_is_healthy_primary(const struct agent_run *run);
 
 int agent_positions_are_due(const struct agent_run *run);
 int agent_loads_module(const struct agent_run *run);
+/* Returns true on an upgraded node that does not require the module yet. */
+int agent_module_is_pending(const struct agent *agent);
+/* Ends that state if every member has loaded the module. */
+void agent_module_require(const struct agent *agent);
 /* Decides whether the failed start may become a hold. */
 void agent_start_failure_note(struct agent_run *run);
 

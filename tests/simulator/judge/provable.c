@@ -1521,6 +1521,10 @@ int provable(evidence_t *e, uint16_t *missing)
 	*missing = 10;
 	if (forgets_a_raise(e, &held[0]))
 		return 0;
+	*missing = 11;
+	for (i = 0; i < e->claim.degraded_count && i < VOUCH_NODES_MAX; i++)
+		if (e->claim.degraded[i] == e->request.candidate)
+			return 0;
 	*missing = 0;
 	return 1;
 }

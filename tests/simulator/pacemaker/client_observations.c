@@ -501,7 +501,7 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	state->maintenance = answer(cib->configuration.is_in_maintenance);
 	state->all_stopped = VOUCH_NO;
 	module = pair_find(cib->configuration.parameters, "server_module");
-	state->loads_module = module && strcmp(module, "on") == 0;
+	state->loads_module = !module || strcmp(module, "off") != 0;
 	authorization =
 		pair_find(cib->configuration.parameters, "authorization");
 	state->needs_authorization =

@@ -102,6 +102,8 @@ static enum vouch_error_code pins_observe(const struct vouch_config *config,
 		local->contract_pinned = VOUCH_UNKNOWN;
 	if (!local->awaits_hot_standby)
 		local->module = pg_module_state(server);
+	else if (!pg_has_module(run))
+		local->module.status = VOUCH_MODULE_OFF;
 	if (local->pinned != VOUCH_YES)
 		strcpy(local->unpinned, "synchronous_standby_names");
 	if (local->awaits_hot_standby) {

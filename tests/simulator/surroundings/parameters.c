@@ -97,7 +97,8 @@ static int module_switch(struct sim_target target)
 		sim_resource_parameter(target.node, "server_module");
 
 	return parameter_set(target.node, "server_module",
-			     before ? NULL : "on");
+			     before && strcmp(before, "off") == 0 ? NULL
+								  : "off");
 }
 
 /* This is crm_resource --validate, perhaps with a value that is to be tried. */

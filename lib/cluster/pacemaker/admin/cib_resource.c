@@ -482,7 +482,7 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 		return;
 	state->condition = VOUCH_PRESENT;
 	state->loads_module =
-		has_parameter(cib, primitive, "server_module", "on");
+		!has_parameter(cib, primitive, "server_module", "off");
 	state->needs_authorization =
 		has_parameter(cib, primitive, "authorization", NULL) &&
 		!has_parameter(cib, primitive, "authorization", "pacemaker");

@@ -293,6 +293,8 @@ int vouch__pg_local_from_files(const struct vouch_config *config,
 		VOUCH_COPY(local->epoch_incarnation,
 			   it->records.epochs[0].incarnation);
 	}
+	if (!vouch__pg_loads_module(it->postmaster))
+		local->module.status = VOUCH_MODULE_OFF;
 	pins_read(config, it->postmaster, local);
 	return 1;
 }
