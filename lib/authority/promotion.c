@@ -5,6 +5,7 @@
  */
 #include "authority/promotion.h"
 
+#include "authority/held_replay.h"
 #include "authority/policy.h"
 #include "authority/promotion_run.h"
 #include "common/os/processes.h"
@@ -89,7 +90,7 @@ static enum vouch_error_code rival_pass(struct vouch_context *context,
 
 /* --- the decision --------------------------------------------------------- */
 
-enum { AGAIN_MS = 200, TAKES_MS = 5000, CATCH_UPS = 3 };
+enum { AGAIN_MS = 200, TAKES_MS = 5000, RESTORE_MS = 2000, CATCH_UPS = 3 };
 
 static enum vouch_error_code request_id_make(char *id,
 					     struct vouch_error *error)
@@ -147,9 +148,9 @@ static enum vouch_decision judge(struct vouch_promotion *run,
 	}
 	VOUCH_COPY(request.id, run->result->request_id);
 	VOUCH_PRINT(request.reason, "%s", attempt->reason);
-	if (vouch__collect_whole(run->context, &request, attempt->assertions,
-				 attempt->assertion_count, run->deadline,
-				 evidence, run->error) == VOUCH_OK)
+	if (vouch__collect_replayed(run->context, &request, attempt->assertions,
+				    attempt->assertion_count, run->deadline,
+				    evidence, run->error) == VOUCH_OK)
 		decision = vouch__gate_judge(
 			evidence, &run->result->evidence, &run->result->verdict,
 			&run->result->proof, &run->permit, run->error);
@@ -259,6 +260,30 @@ static enum vouch_error_code repetition_await(struct vouch_promotion *run)
 	return claim_take(run);
 }
 
+/* Only the candidate's held replay is missing (P6-S3). */
+static void replay_release(struct vouch_promotion *run)
+{
+	struct vouch_context *context = run->context;
+
+	vouch__attempt_release(run->result);
+	context->is_released = 1;
+	context->engine->replay_release(run->config, run->deadline,
+					context->progress);
+}
+
+/* A delay has no effect on a primary. After an error, a monitor restores it. */
+static void delay_restore(struct vouch_context *context)
+{
+	struct vouch_error error = { 0 };
+
+	if (context->is_released &&
+	    context->engine->delay_return(context->config,
+					  vouch__deadline_in(RESTORE_MS),
+					  &error) != VOUCH_OK)
+		vouch__standby_report(context, error.text);
+	context->is_released = 0;
+}
+
 /* Of one request there is one decision: the last one. */
 static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 					 const struct vouch_attempt *attempt)
@@ -279,6 +304,10 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
 			return VOUCH_UNDECIDED;
 		if (run->claim && !was_claimed) {
 			vouch__attempt_release(run->result);
+			continue;
+		}
+		if (decision == VOUCH_PERMITTED && run->context->is_held) {
+			replay_release(run);
 			continue;
 		}
 		if (decision == VOUCH_VETOED && catch_ups > 0 &&
@@ -526,6 +555,7 @@ enum vouch_decision vouch__promote(struct vouch_context *context,
 	context->is_promoting = 1;
 	decision = attempt_run(&run, attempt);
 	context->is_promoting = 0;
+	delay_restore(context);
 	context->engine->claim_release(run.claim);
 	return decision;
 }

@@ -2,6 +2,7 @@
 /* Measures a data loss, and has an operator accept it. */
 #include "commands/data_loss.h"
 
+#include "authority/held_replay.h"
 #include "commands/members.h"
 #include "evidence/collect.h"
 #include "kernel/decide.h"
@@ -32,7 +33,7 @@ enum vouch_error_code loss_find(const struct vouch_call *call,
 			vouch__call_node(call, call->assert_down[i]),
 			call->config.operator_name, request.reason
 		};
-	VOUCH_TRY(vouch__collect_whole(
+	VOUCH_TRY(vouch__collect_replayed(
 		context, &request, said, call->assert_down_count,
 		vouch__deadline_in(call->timeout_ms), evidence, error));
 	vouch__decide(evidence, verdict);

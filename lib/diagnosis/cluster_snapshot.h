@@ -73,12 +73,12 @@ struct look {
 	struct vouch_local local;
 	int holds_authority;
 	char server[VOUCH_TEXT_SIZE]; /* why it answers nobody, while it runs */
-	char delay[VOUCH_NAME_SIZE];  /* "1h": so late this standby replays */
 	char waiting[VOUCH_TEXT_SIZE]; /* "" when no commit waits too long */
 	struct vouch_receiver receiver;
 	int awaits_primary; /* a standby lacks nothing but a primary */
 
 	/* The members, by the configuration. */
+	struct vouch_delay delays[VOUCH_NODES_MAX];
 	struct vouch_probe probes[VOUCH_NODES_MAX];
 	struct vouch_error silences[VOUCH_NODES_MAX]; /* why one is silent */
 	struct vouch_down down[VOUCH_NODES_MAX]; /* until the cause is fixed */

@@ -7,6 +7,7 @@
 
 #include <time.h>
 
+#include "authority/held_replay.h"
 #include "authority/pause.h"
 #include "common/privilege.h"
 #include "engines/postgresql/unprivileged.h"
@@ -53,8 +54,8 @@ void snapshot_evidence_collect(struct vouch_context *context,
 
 	context->read_beside = snapshot_records_read;
 	context->beside = snapshot;
-	if (vouch__collect_whole(context, &request, NULL, 0, deadline,
-				 &snapshot->evidence, &error) == VOUCH_OK) {
+	if (vouch__collect_replayed(context, &request, NULL, 0, deadline,
+				    &snapshot->evidence, &error) == VOUCH_OK) {
 		vouch__decide(&snapshot->evidence, &snapshot->verdict);
 		/* Only evidence that passes rule 100 is safe to modify. */
 		snapshot->is_evidence_known =

@@ -9,6 +9,7 @@
 
 #include "authority/primary_report.h"
 #include "call/call.h"
+#include "diagnosis/awaited_primary.h"
 #include "diagnosis/findings/findings.h"
 #include "common/hooks.h"
 #include "common/host.h"
@@ -299,44 +300,6 @@ static void lag_query(struct vouch_deadline deadline, struct look *snapshot)
 		members_ask(&context, deadline, snapshot->probes);
 }
 
-/* A load balancer may wait only a second for its check. */
-enum { ROLES_MS = 700 };
-
-/* Returns true if a standby does not stream only because there is no primary,
- * or because the primary is brand new. The last primary may have commits that
- * were never acknowledged, and a standby that missed an epoch is outdated. */
-static int awaits_primary(struct vouch_deadline deadline, struct look *snapshot)
-{
-	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
-	const struct vouch_engine plain = { .probe = vouch__pg_probe_role };
-	const struct vouch_local *local = &snapshot->local;
-	struct vouch_context context = { .config = snapshot->config,
-					 .engine = &plain };
-	uint8_t asked[VOUCH_NODES_MAX];
-	struct vouch_divergence parted;
-
-	if (local->epoch == 0 || local->starved[0] != '\0' ||
-	    local->module.holds_reads ||
-	    strcmp(local->epoch_holder, snapshot->config->node) == 0 ||
-	    vouch__divergence_read(snapshot->config, &parted, VOUCH_IGNORED) ==
-		    VOUCH_OK)
-		return 0;
-	if (site_view_begin(snapshot->config, &snapshot->site_view,
-			    VOUCH_IGNORED) == VOUCH_OK)
-		context.config = &snapshot->site_view.both;
-	memset(asked, VOUCH_PROBE_FULLY, sizeof(asked));
-	asked[snapshot->here] = VOUCH_PROBE_NOT;
-	vouch__probe_all(&context, asked,
-			 vouch__deadline_within(deadline, ROLES_MS), probes);
-	VOUCH_EACH (other, probes, context.config->member_count)
-		if (other->condition == VOUCH_PRESENT &&
-		    other->promoting != VOUCH_YES &&
-		    (other->in_recovery != VOUCH_YES ||
-		     other->epoch > local->epoch))
-			return 0;
-	return 1;
-}
-
 struct vouch_lag snapshot_lag(const struct look *snapshot, uint32_t member)
 {
 	const struct site_view *view = snapshot->sites;
@@ -600,10 +563,12 @@ static void cluster_query(struct vouch_context *context,
 	if (!is_locked && !is_by_lock(&snapshot->silences[snapshot->here]))
 		snapshot->scene.locker[0] = '\0';
 	records_compare(snapshot);
-	if (snapshot->local.state == VOUCH_RUN_STANDBY)
-		/* An unknown delay is not reported. */
-		(void)!vouch__pg_delay_observe(snapshot->config, deadline,
-					       snapshot->delay, &error);
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (vouch__probe_is_standby(&snapshot->probes[i]))
+			vouch__pg_delay_observe(
+				config, &config->members[i],
+				vouch__deadline_within(deadline, CAUSE_MS),
+				&snapshot->delays[i]);
 	if (wanted & SNAPSHOT_SITUATION) {
 		primary_query(deadline, snapshot);
 		modules_observe(context->engine, deadline, snapshot);
@@ -682,7 +647,7 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 	else if (code == VOUCH_OK)
 		server_query(&context, deadline, snapshot);
 	if (wanted & SNAPSHOT_READERS &&
-	    snapshot->local.receiving == VOUCH_YES &&
+	    snapshot->local.state == VOUCH_RUN_STANDBY &&
 	    !snapshot->local.module.holds_reads)
 		vouch__pg_receiver_observe(config, deadline,
 					   &snapshot->receiver);
@@ -691,9 +656,8 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 	if (wanted & SNAPSHOT_LAG && snapshot->local.receiving == VOUCH_YES)
 		lag_query(deadline, snapshot);
 	if (wanted & SNAPSHOT_READERS &&
-	    snapshot->local.state == VOUCH_RUN_STANDBY &&
-	    snapshot->local.receiving == VOUCH_NO)
-		snapshot->awaits_primary = awaits_primary(deadline, snapshot);
+	    snapshot->local.state == VOUCH_RUN_STANDBY)
+		snapshot_primary_await(deadline, snapshot);
 	if (code == VOUCH_OK && wanted & SNAPSHOT_FITNESS)
 		vouch__managers_find(snapshot->config, &snapshot->managers);
 	if (code == VOUCH_E_PERMISSION && getuid() == 0)

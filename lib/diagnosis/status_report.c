@@ -209,12 +209,12 @@ static void server_say(const struct look *snapshot, struct json_object *json)
 				: 0;
 
 	VOUCH_PRINT(text, "%s", said);
-	if (snapshot->delay[0] != '\0')
+	if (snapshot->delays[snapshot->here].setting[0] != '\0')
 		VOUCH_PRINT(
 			text,
 			"delayed standby (recovery_min_apply_delay = %s); it "
 			"replays the remaining WAL before a promotion",
-			snapshot->delay);
+			snapshot->delays[snapshot->here].setting);
 	else if (left >> 20 > REPLAY_WORTH_MB)
 		VOUCH_PRINT(text, "%s, %" PRIu64 " MB left",
 			    snapshot->scene.replay_stands[snapshot->here]

@@ -367,8 +367,15 @@ struct vouch_engine {
 					 const struct vouch_member *,
 					 struct vouch_deadline,
 					 struct vouch_error *);
-	/* A request for promotion suspends a standby's delay. The second entry
-	 * restores it. */
+	/* Returns true if a delay or a pause holds this standby's replay. It then
+	 * reads from the files what the standby will show after replay. */
+	int (*held_observe)(const struct vouch_config *, struct vouch_deadline,
+			    struct vouch_pg_unopened *files);
+	/* Ends a pause, and suspends a delay until delay_return. The next
+	 * evidence shows a failure. */
+	void (*replay_release)(const struct vouch_config *,
+			       struct vouch_deadline, vouch_tell *);
+	/* A suspended delay counts too. */
 	int (*is_delayed)(const struct vouch_config *, struct vouch_deadline);
 	enum vouch_error_code (*delay_return)(const struct vouch_config *,
 					      struct vouch_deadline,

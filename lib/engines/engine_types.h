@@ -268,6 +268,13 @@ struct vouch_replay {
 	uint64_t bytes_per_s; /* 0: not known */
 };
 
+/* What holds a standby's replay. */
+struct vouch_delay {
+	char setting[VOUCH_NAME_SIZE]; /* such as "1h"; empty without a delay */
+	int is_paused;
+	uint64_t replayed_s; /* time of the last replayed commit; 0: unknown */
+};
+
 struct vouch_pg_unopened {
 	pid_t postmaster;
 	uint64_t started; /* in microseconds since 1970, to the second */

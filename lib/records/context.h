@@ -41,6 +41,9 @@ struct vouch_context {
 			    void *beside);
 	void *beside;
 	int is_promoting; /* evidence is for a promotion, not for a check */
+	/* The last collection describes the candidate as it will be after its
+	 * replay, which is held. After the release no collection does so. */
+	int is_held, is_released;
 	/* The probes of vouch__collect_ahead(), or NULL. */
 	struct vouch_probing *ahead;
 	/* Is called as soon as a promoted server has its marker. It may be

@@ -130,6 +130,9 @@ int vouch__catch_up(struct vouch_context *context,
 	    vouch__disconnection_review(context, VOUCH_DISCONNECT_IF_LOST,
 					deadline))
 		return 1;
+	/* A standby fetches WAL only after it has replayed its own. */
+	if (context->is_held)
+		return 0;
 	/* Behind a guard, or for a server that vouch did not start, another
 	 * program chooses the upstream server. */
 	if (!member || !context->engine->refuses_reads ||

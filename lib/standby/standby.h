@@ -191,6 +191,15 @@ int vouch__catch_up(struct vouch_context *context,
 		    const struct vouch_proof *proof,
 		    struct vouch_deadline deadline);
 
+/* --- known_primary.c --- */
+
+/* Records whether the cluster may have a primary. */
+void vouch__primary_note(struct vouch_context *context,
+			 struct vouch_deadline deadline);
+/* Reads that record. NO: the cluster has quorum, and no primary. UNKNOWN: there
+ * is no recent record. */
+enum vouch_answer vouch__primary_known(const struct vouch_config *config);
+
 /* --- long_replay.c --- */
 
 struct vouch_replay_left {

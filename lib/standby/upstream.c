@@ -595,8 +595,8 @@ enum vouch_error_code vouch__primary_keep(struct vouch_context *context,
 }
 
 /* After its start, a standby reports the end of its WAL only when replay has
- * reached that end. The next promotion needs that position, and would suspend
- * a delay anyway (P6-F3). */
+ * reached that end. The next promotion needs that position, so a delayed standby
+ * publishes it when it is set to follow nobody (P6-F3). */
 static enum vouch_error_code delay_review(struct vouch_context *context,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)

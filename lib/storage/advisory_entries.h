@@ -42,6 +42,11 @@
 	  "since when this standby has had no primary",                        \
 	  "when the standby "                                                  \
 	  "follows a primary")                                                 \
+	X(STREAMED, "streamed", 1, "a standby's monitor", "vouch health",      \
+	  "when this standby last streamed from a primary", "never")           \
+	X(HAS_PRIMARY, "has-primary", 1, "a standby's monitor",                \
+	  "vouch health", "whether Pacemaker may have a primary",              \
+	  "when the standby follows a primary")                                \
 	X(LOST, "lost", 1, "the agent, when the primary is lost",              \
 	  "a promotion", "when the loss of the primary was detected",          \
 	  "never; the next loss replaces it")                                  \

@@ -477,19 +477,19 @@ static int try_claim(char **arguments)
 	return (int)code;
 }
 
-/* "": it replays as soon as it can. "back": as once it follows a primary. */
+/* "": it replays as soon as it can. "release" and "back": as before and after a promotion. */
 static int try_delay(char **arguments)
 {
-	char delay[VOUCH_NAME_SIZE] = "";
+	struct vouch_delay delay;
 	enum vouch_error_code code = VOUCH_OK;
 
 	if (strcmp(arguments[0], "back") == 0)
 		code = vouch__pg_delay_return(&config, vouch__deadline_in(3000),
 					    &error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_delay_observe(&config, vouch__deadline_in(3000),
-					     delay, &error);
-	printf("delay=%s\n", delay);
+	if (strcmp(arguments[0], "release") == 0)
+		vouch__pg_replay_release(&config, vouch__deadline_in(9000), NULL);
+	vouch__pg_delay_observe(&config, NULL, vouch__deadline_in(3000), &delay);
+	printf("delay=%s\n", delay.setting);
 	return (int)code;
 }
 

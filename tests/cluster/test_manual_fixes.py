@@ -75,8 +75,14 @@ def delayed(it: Lab, report: Report) -> None:
         raise Failed("the delayed standby was promoted. The attempts of n2: %s" % it.decisions("n2"))
     report.check("delayed: the other standby is promoted, with a commit that only the delayed one had received",
                  it.sql("n2", "select n from only_on_n3") == "1")
-    report.check("delayed: it follows the new primary at once, whose commits wait for it, and is late again",
-                 it.becomes(lambda: it.streaming("n2") == 1 and late(it) == "1h"), late(it))
+    report.check("delayed: it keeps its delay in a failover",
+                 it.becomes(lambda: "ALTER SYSTEM" in it.on("n2", "vouch", "status", check=False).stdout) and late(it) == "1h" and
+                 it.sql("n3", "select to_regclass('only_on_n3') is null") == "t")
+    advice = it.on("n2", "vouch", "status", check=False).stdout
+    it.on("n3", "sh", "-c", next(line for line in advice.splitlines() if "ALTER SYSTEM" in line))
+    report.check("delayed: the command that status prints unblocks commits", it.becomes(lambda: it.streaming("n2") == 1), advice)
+    it.sql("n3", "alter system reset recovery_min_apply_delay")
+    it.sql("n3", "select pg_reload_conf()")
     it.run("power", "on", "n1")
     it.wait_for("n1 is back, and counts", lambda: counting(it, "n2") == 2)
     it.on("n2", "crm_attribute", "--node", "n1", "--name", "standby", "--update", "on")

@@ -157,7 +157,18 @@ static enum vouch_error_code promotion_check(struct restart *it, uint32_t i,
 			    it->chosen[i], error);
 }
 
-/* Chooses the standby with the most WAL among those that may be promoted. */
+/* Such a standby streams again only when its delay has passed. */
+static int is_delayed(struct restart *it, uint32_t i)
+{
+	struct vouch_delay delay;
+
+	vouch__pg_delay_observe(it->config, &it->config->members[i],
+				it->wait.deadline, &delay);
+	return delay.setting[0] != '\0';
+}
+
+/* Chooses the standby with the most WAL among those that may be promoted. A
+ * promotion would end a standby's delay. */
 static enum vouch_error_code next_find(struct restart *it)
 {
 	uint32_t count = it->config->member_count - it->config->kept_count;
@@ -166,6 +177,7 @@ static enum vouch_error_code next_find(struct restart *it)
 	for (uint32_t i = 0; i < count; i++) {
 		if (i == it->primary || it->is_locked ||
 		    !vouch__probe_is_standby(&it->probes[i]) ||
+		    is_delayed(it, i) ||
 		    (it->next != it->primary &&
 		     vouch__probe_end(&it->probes[i]) <=
 			     vouch__probe_end(&it->probes[it->next])))
@@ -563,7 +575,13 @@ static enum vouch_error_code server_restart(struct restart *it, uint32_t i)
 static enum vouch_error_code standby_restart(struct restart *it, uint32_t i)
 {
 	VOUCH_TRY(server_restart(it, i));
-	VOUCH_TRY(follower_await(it, i));
+	if (is_delayed(it, i))
+		vouch__call_warn(it->call,
+				 "%s is a delayed standby, and acknowledges no "
+				 "commits until it has replayed its WAL.",
+				 name_of(it, i));
+	else
+		VOUCH_TRY(follower_await(it, i));
 	return record_await(it, i, is_on_record);
 }
 
@@ -594,12 +612,15 @@ static enum vouch_error_code standbys_restart(void *state)
 {
 	struct restart *it = state;
 
-	for (uint32_t i = 0; i < it->config->member_count; i++) {
-		if (!it->chosen[i] || i == it->first_primary)
-			continue;
-		VOUCH_TRY(standby_restart(it, i));
-		it->lowers |= was_given_more(it, i);
-	}
+	/* A delayed standby acknowledges commits while the others restart. */
+	for (int delayed = 0; delayed <= 1; delayed++)
+		for (uint32_t i = 0; i < it->config->member_count; i++) {
+			if (!it->chosen[i] || i == it->first_primary ||
+			    it->done[i] || (!delayed && is_delayed(it, i)))
+				continue;
+			VOUCH_TRY(standby_restart(it, i));
+			it->lowers |= was_given_more(it, i);
+		}
 	return VOUCH_OK;
 }
 

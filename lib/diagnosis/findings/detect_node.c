@@ -220,19 +220,6 @@ int detect_few_senders(struct detection *it)
 	return FOUND;
 }
 
-int detect_delayed_standby(struct detection *it)
-{
-	const struct look *snapshot = it->snapshot;
-
-	if (!snapshot->delay[0])
-		return NOT_FOUND;
-	say(it,
-	    "this node is a delayed standby (recovery_min_apply_delay = %s), "
-	    "and replays the remaining WAL before a promotion",
-	    snapshot->delay);
-	return FOUND;
-}
-
 #define WOULD_NOT "PostgreSQL on this node would fail to restart: "
 
 static void setting_fix(struct detection *it, const char *setting)

@@ -397,6 +397,13 @@ int detect_not_streaming(struct detection *it)
 	    "the standby %s is not streaming from the primary, and "
 	    "acknowledges no commits",
 	    name);
+	if (is_held_back(it->snapshot, it->node)) {
+		fix(it,
+		    "WAL replay is delayed or paused on %s. The standby "
+		    "connects when it has replayed the WAL that it has.",
+		    name);
+		return FOUND;
+	}
 	fix(it,
 	    "Check the end of the server log on %s. If it reports that a WAL "
 	    "segment has been removed, run on %s: vouch rejoin --method=copy",

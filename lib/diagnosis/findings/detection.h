@@ -111,6 +111,7 @@ struct detection {
 #define ROW(function, ...) finding_detect function;
 #include "diagnosis/findings/finding_rows.h"
 #undef ROW
+finding_advise replay_advise;
 finding_advise wraparound_advise, module_advise, voters_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
 const char *wraparound_cause(const struct look *snapshot);
@@ -160,6 +161,8 @@ int is_own_resource(const struct look *snapshot);
 /* Returns true if Pacemaker must leave the resource or an instance alone. */
 int is_manager_idle(const struct look *snapshot);
 int is_standby(const struct look *snapshot, uint32_t member);
+/* Returns true if a delay or a pause holds WAL back on that standby. */
+int is_held_back(const struct look *snapshot, uint32_t member);
 /* Returns the view on which a promotion would be decided, if there is one. */
 const struct vouch_view *cluster_view(const struct look *snapshot);
 /* Returns NULL if Pacemaker has no node of that name. */

@@ -218,6 +218,8 @@ ROW(detect_few_slots, NEXT_START, CHECK("settings", "P6-S1"))
 ROW(detect_raised_settings, NEXT_START, CHECK("settings", "P6-S3"), NOTICE)
 ROW(detect_few_senders, ONCE, CHECK("settings", "P6-S1"))
 ROW(detect_delayed_standby, ONCE, CHECK("settings", "P6-S3"), NOTICE)
+ROW(detect_contract_needs_delayed, ONCE, CHECK("delayed-standby", "P6-F3"),
+    WARNING)
 ROW(detect_locked_out, ONCE, CHECK("commits", "P6-S1"),
     FIRST_LINE(15, "commits-hang"),
     .says = { "@h is the primary, but commits are blocked, and a lock blocks "
@@ -792,6 +794,11 @@ ROW(detect_new_history_lost, ONCE, FIRST_LINE(435, "kept-down"),
 ROW(detect_silent, ONCE, FIRST_LINE(440, "silent"),
     .says = { "No primary@s: PostgreSQL does not respond on any node." },
     .from = "rule 300 NONE_WRITABLE")
+ROW(detect_commits_await_replay, ONCE, FIRST_LINE(453, "commits-hang"),
+    .says = { "@p is the primary, but commits @w: @1 has delayed or paused its "
+	      "WAL replay, and acknowledges nothing until it has caught up.",
+	      "Another standby would also unblock commits." },
+    .advise = replay_advise, .from = "standby: WAL replay")
 ROW(detect_unreached_replaceable, ONCE, FIRST_LINE(455, "commits-hang"),
     .says = { "@p is the primary, but commits @w: its standbys cannot connect "
 	      "to it.",

@@ -24,6 +24,13 @@ void agent_standby_review(struct agent_run *run)
 	const struct vouch_config *config = run->config;
 
 	agent_server_review(run);
+	if (run->local.receiving == VOUCH_YES &&
+	    !run->agent->engine->is_relayed(config, NULL)) {
+		AGENT_WARN(vouch__state_note_since(config, VOUCH_FILE_STREAMED,
+						   &warning));
+		AGENT_WARN(vouch__state_forget(config, VOUCH_FILE_HAS_PRIMARY,
+					       &warning));
+	}
 	if (run->action != AGENT_MONITOR || !agent_is_notified(run->agent))
 		return;
 	if (run->local.receiving == VOUCH_YES) {
@@ -219,6 +226,7 @@ static void disconnection_review(struct agent_run *run)
 	vouch__context_snapshot(run->context, deadline);
 	(void)vouch__disconnection_review(run->context,
 					  VOUCH_DISCONNECT_IF_FENCED, deadline);
+	vouch__primary_note(run->context, deadline);
 	vouch__context_look_end(run->context);
 	if (vouch__report_review(run->context, run->agent->deadline))
 		vouch__score_offer(run->context, run->agent->deadline);

@@ -40,7 +40,7 @@ TRIALS = [
     Trial("promote-by-hand", "`pg_promote()` is typed on a standby while the primary runs.", promoted_by_hand, drawn=False),
     Trial("replay-paused", "`pg_wal_replay_pause()` is run on both standbys before a risky change, and forgotten.",
           calmly(pause), resume,
-          now="A standby's agent resumes the replay when the primary changes."),
+          now="Only a standby that is promoted resumes its replay."),
     Trial("drop-all-slots", "A disk fills up, so each replication slot is freed and dropped, the members' too.",
           calmly(slots_dropped)),
     Trial("publication-for-all-tables", "A publication for all tables is made, which has vouch's tables too.",

@@ -64,16 +64,18 @@ SIM_REPLACE(int, vouch__pg_waiter_find)
 	return 0;
 }
 
-SIM_REPLACE(enum vouch_error_code, vouch__pg_delay_observe)
-(const struct vouch_config *config, struct vouch_deadline deadline,
- char delay[VOUCH_NAME_SIZE], struct vouch_error *error)
+SIM_REPLACE(void, vouch__pg_delay_observe)
+(const struct vouch_config *config, const struct vouch_member *member,
+ struct vouch_deadline deadline, struct vouch_delay *delay)
 {
-	const int ms = pg_enter("engine.delay_observe", config)->data.delay_ms;
+	const struct pg_server *server =
+		&pg_servers[sim_node_find(member ? member->name : config->node)];
 
 	(void)deadline;
-	delay[0] = '\0';
-	return ms ? vouch__build(delay, VOUCH_NAME_SIZE, error, "%dms", ms)
-		  : VOUCH_OK;
+	memset(delay, 0, sizeof(*delay));
+	delay->is_paused = server->run.is_replay_paused;
+	if (server->data.delay_ms)
+		VOUCH_PRINT(delay->setting, "%dms", server->data.delay_ms);
 }
 
 /* An explanation names the module of a past epoch, which the model's rows omit.

@@ -51,15 +51,20 @@ static enum vouch_error_code receiver_end(struct pg_server *server,
 	return VOUCH_OK;
 }
 
+int pg_is_held(const struct pg_server *server)
+{
+	return server->run.phase != PG_PRIMARY && !server->run.is_starved &&
+	       (server->run.is_replay_paused ||
+		(server->data.delay_ms && !server->data.is_delay_suspended));
+}
+
 void pg_replay_finish(struct pg_server *server, struct vouch_deadline deadline)
 {
 	const struct pg_directory *data = &server->data;
 
 	deadline = vouch__deadline_in(vouch__deadline_left_ms(deadline) / 3);
-	server->run.is_replay_paused = 0;
-	server->data.is_delay_suspended = data->delay_ms != 0;
-	pg_changed();
 	while (server->run.phase == PG_STANDBY && !server->run.is_starved &&
+	       !pg_is_held(server) &&
 	       (data->replayed != data->flushed || !server->run.received))
 		if (!sim_await(pg_servers, deadline))
 			return;
@@ -113,6 +118,8 @@ static enum vouch_error_code follow(const struct vouch_config *config,
 		return member_follow(config, member, 0, deadline, error);
 	VOUCH_TRY(disconnect(config, 1, deadline, error));
 	server->data.reserved = 0;
+	if (server->run.phase == PG_STANDBY && pg_is_held(server))
+		server->run.has_published_end = 1;
 	pg_replay_finish(server,
 			 vouch__deadline_within(deadline, 3 * PATIENCE_MS));
 	return VOUCH_OK;
@@ -242,6 +249,18 @@ static enum vouch_answer draws_names(const struct vouch_config *config,
 	return session.server->run.incarnation[0] ? VOUCH_YES : VOUCH_UNKNOWN;
 }
 
+static void replay_release(const struct vouch_config *config,
+			   struct vouch_deadline deadline, vouch_tell *progress)
+{
+	struct pg_server *server = pg_enter("engine.replay_release", config);
+
+	(void)progress;
+	server->run.is_replay_paused = 0;
+	server->data.is_delay_suspended = server->data.delay_ms != 0;
+	pg_changed();
+	pg_replay_finish(server, deadline);
+}
+
 static int is_delayed(const struct vouch_config *config,
 		      struct vouch_deadline deadline)
 {
@@ -308,6 +327,7 @@ void pg_follow_entries(struct vouch_engine *engine)
 	engine->hears = hears;
 	engine->receives = receives;
 	engine->draws_names = draws_names;
+	engine->replay_release = replay_release;
 	engine->is_delayed = is_delayed;
 	engine->delay_return = delay_return;
 	engine->turn_take = turn_take;

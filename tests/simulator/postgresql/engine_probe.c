@@ -39,6 +39,9 @@ static void probe_fill(const struct pg_server *server,
 	it->timeline = last->timeline->number;
 	it->history_count = pg_history_list(last->timeline, it->history);
 	it->received_lsn = run->phase == PG_STANDBY ? run->received : last->end;
+	if (it->received_lsn == 0 && run->has_published_end &&
+	    server->data.flushed->timeline == last->timeline)
+		it->received_lsn = server->data.flushed->end;
 	it->replayed_lsn = last->end;
 	it->log_exhausted = PG_ANSWER(it->received_lsn != 0);
 	it->replay_paused = PG_ANSWER(run->is_replay_paused || run->is_starved);
@@ -80,6 +83,23 @@ static enum vouch_error_code unopened_observe(const struct vouch_config *config,
 	probe_fill(server, server->data.flushed, &it->probe);
 	return pg_rows_read(config, server->data.flushed, 1, &it->records,
 			    error);
+}
+
+static int held_observe(const struct vouch_config *config,
+			struct vouch_deadline deadline,
+			struct vouch_pg_unopened *it)
+{
+	const struct pg_server *server = pg_enter(NULL, config);
+
+	(void)deadline;
+	if (!pg_is_held(server) || (server->run.phase != PG_STANDBY &&
+				    !pg_awaits_hot_standby(server)))
+		return 0;
+	memset(it, 0, sizeof(*it));
+	probe_fill(server, server->data.flushed, &it->probe);
+	it->probe.received_lsn = server->data.flushed->end;
+	return pg_rows_read(config, server->data.flushed, 1, &it->records,
+			    VOUCH_IGNORED) == VOUCH_OK;
 }
 
 static enum vouch_error_code probe(const struct vouch_config *config,
@@ -290,6 +310,7 @@ void pg_probe_entries(struct vouch_engine *engine)
 	engine->tool_ask = tool_ask;
 	engine->listens = listens;
 	engine->probe = probe;
+	engine->held_observe = held_observe;
 	engine->unopened_observe = unopened_observe;
 	engine->refusal_observe = refusal_observe;
 	engine->sealed = sealed;

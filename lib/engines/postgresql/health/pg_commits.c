@@ -6,6 +6,7 @@
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
+#include "engines/postgresql/replication/replay.h"
 #include "engines/postgresql/replication/replication.h"
 
 /* clang-format off */
@@ -46,6 +47,8 @@ void vouch__pg_commits_offer(const struct vouch_config *config,
 			     PGconn *connection, struct vouch_deadline deadline)
 {
 	(void)vouch__pg_function_offer(config, connection, offer_sql, deadline);
+	/* The members need this function for a failover, too. */
+	vouch__pg_wal_end_offer(config, connection, deadline);
 }
 
 static int function_call(const struct vouch_config *config,

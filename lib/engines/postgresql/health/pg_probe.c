@@ -10,6 +10,7 @@
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/replication/replay.h"
 #include "engines/postgresql/unopened/unopened.h"
 #include "engines/postgresql/wal/wal.h"
 
@@ -331,6 +332,8 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 		*error = unread;
 	if (code == VOUCH_OK)
 		code = history_ask(member, connection, deadline, probe, error);
+	if (code == VOUCH_OK)
+		vouch__pg_wal_end_ask(connection, deadline, probe);
 	return code;
 }
 

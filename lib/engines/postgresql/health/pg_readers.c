@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/readers.h"
+#include "engines/postgresql/replication/replay.h"
+#include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/settings.h"
 
 /* clang-format off */
 static const char receiver_sql[] =
 	"SELECT sender_host, sender_port, conninfo !~ '" VOUCH_PG_RELAYED "' AND"
 	" (SELECT k > 0 AND $1 = ANY (members) FROM vouch.contract"
-	"  WHERE phase = 'in-force' ORDER BY serial DESC LIMIT 1)"
+	"  WHERE phase = 'in-force' ORDER BY serial DESC LIMIT 1),"
+	" conninfo ~ '" VOUCH_PG_RELAYED "'"
 	" FROM pg_stat_get_wal_receiver() WHERE status = 'streaming'";
+
+static const char received_sql[] =
+	"SELECT floor(extract(epoch FROM max(modification)))" VOUCH_PG_FROM_LAST_SEGMENT;
 
 /* The first epoch is an adoption. Another standby may replay a new epoch before
  * this one has connected. */
@@ -16,8 +22,20 @@ static const char role_sql[] =
 	"SELECT pg_is_in_recovery(), epoch,"
 	" epoch > 1 AND abs(extract(epoch FROM now() - at)) < 15 OR EXISTS (SELECT"
 	VOUCH_PG_HOLDERS(VOUCH_PG_CLAIM_OBJECT) " AND " VOUCH_PG_HOLDER_IS_SUPERUSER
-	") FROM vouch.epoch ORDER BY epoch DESC LIMIT 1";
+	"), (SELECT pg_last_wal_receive_lsn() - '0/0' FROM pg_stat_wal_receiver)"
+	" FROM vouch.epoch ORDER BY epoch DESC LIMIT 1";
 /* clang-format on */
+
+static uint64_t received_ask(PGconn *connection, struct vouch_deadline deadline)
+{
+	VOUCH_PG_RESULT(result);
+	uint64_t seconds = 0;
+
+	if (vouch__pg_select(connection, received_sql, deadline, &result,
+			     VOUCH_IGNORED) == VOUCH_OK)
+		(void)vouch__pg_value_u64(result, 0, 0, &seconds);
+	return seconds;
+}
 
 void vouch__pg_receiver_observe(const struct vouch_config *config,
 				struct vouch_deadline deadline,
@@ -32,15 +50,22 @@ void vouch__pg_receiver_observe(const struct vouch_config *config,
 		    VOUCH_OK ||
 	    vouch__pg_tables_check(connection, deadline, &error) != VOUCH_OK ||
 	    vouch__pg_query(connection, receiver_sql, VOUCH_LIST(config->node),
-			    1, deadline, &result, NULL, &error) != VOUCH_OK ||
-	    !vouch__pg_value_u32(result, 0, 1, &port))
+			    1, deadline, &result, NULL, &error) != VOUCH_OK)
+		return;
+	if (vouch__pg_value_answer(result, 0, 3) != VOUCH_NO)
+		receiver->received_s = received_ask(connection, deadline);
+	if (!vouch__pg_value_u32(result, 0, 1, &port))
 		return;
 	receiver->is_synchronous = vouch__pg_value_answer(result, 0, 2);
 	receiver->follows_member = VOUCH_NO;
-	VOUCH_EACH (member, config->members, config->member_count)
-		if (member->port == port &&
-		    strcmp(member->host, PQgetvalue(result, 0, 0)) == 0)
-			receiver->follows_member = VOUCH_YES;
+	VOUCH_EACH (member, config->members, config->member_count) {
+		if (member->port != port ||
+		    strcmp(member->host, PQgetvalue(result, 0, 0)) != 0)
+			continue;
+		receiver->follows_member = VOUCH_YES;
+		if (vouch__pg_is_relayed(config, member))
+			VOUCH_COPY(receiver->relayed_by, member->name);
+	}
 }
 
 enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
@@ -55,6 +80,10 @@ enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
 		config, member, deadline, &connection, error);
 
 	memset(probe, 0, sizeof(*probe));
+	if (code != VOUCH_OK && strstr(error->text, strerror(ECONNREFUSED))) {
+		probe->in_recovery = VOUCH_YES;
+		return VOUCH_OK;
+	}
 	if (code != VOUCH_OK && code != VOUCH_E_BUSY &&
 	    code != VOUCH_E_PERMISSION)
 		return code;
@@ -70,6 +99,7 @@ enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
 	    vouch__pg_value_u64(result, 0, 1, &probe->epoch)) {
 		probe->in_recovery = vouch__pg_value_answer(result, 0, 0);
 		probe->promoting = vouch__pg_value_answer(result, 0, 2);
+		(void)vouch__pg_value_u64(result, 0, 3, &probe->received_lsn);
 	}
 	return VOUCH_OK;
 }

@@ -9,15 +9,18 @@
 struct vouch_receiver {
 	enum vouch_answer is_synchronous; /* it may acknowledge commits */
 	enum vouch_answer follows_member; /* of this site */
+	char relayed_by[VOUCH_NAME_SIZE]; /* the upstream member of a cascade */
+	uint64_t received_s; /* when WAL last arrived; 0: unknown */
 };
 
 void vouch__pg_receiver_observe(const struct vouch_config *config,
 				struct vouch_deadline deadline,
 				struct vouch_receiver *receiver);
 
-/* Reads only `in_recovery` and `epoch`. `promoting` includes the first seconds
- * after a promotion. A server that runs, but rejects the login or the query, is
- * present with everything unknown. */
+/* Reads only `in_recovery`, `epoch`, and `received_lsn` while the member has a WAL
+ * receiver. `promoting` includes the first seconds after a promotion. A server that runs,
+ * but rejects the login or the query, is present with everything unknown. A closed port
+ * is no primary: the member is absent, and `in_recovery` is YES. */
 enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
 					   const struct vouch_member *member,
 					   struct vouch_deadline deadline,

@@ -126,12 +126,10 @@ enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,
 	*claim = NULL;
 	VOUCH_TRY(vouch__pg_report_check(config, error));
 	if (vouch__pg_is_unopened(config, deadline))
-		return vouch__pg_unopened_delay_end(config, deadline, error);
+		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_connect_local(config, soon, &connection, NULL,
 					  error));
 	code = claim_take(connection, soon, tell, error);
-	if (code == VOUCH_OK)
-		vouch__pg_late_end(config, connection, soon, tell);
 	if (code == VOUCH_OK)
 		code = vouch__pg_replay_conflict_end(connection, deadline, tell, error);
 	if (code != VOUCH_OK)

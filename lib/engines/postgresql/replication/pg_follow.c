@@ -458,11 +458,11 @@ static enum vouch_error_code receiver_renew(const struct vouch_config *config,
 	if (primary == NULL)
 		vouch__pg_placeholders_trim(config);
 	if (connection == NULL)
-		return primary ? VOUCH_OK
-			       : vouch__pg_unopened_delay_end(config, deadline,
-							      error);
+		return VOUCH_OK;
 	if (primary == NULL)
-		vouch__pg_late_end(config, connection, deadline, report);
+		vouch__pg_wal_end_publish(
+			config, connection,
+			vouch__deadline_within(deadline, HELD_UP_MS));
 	if (primary == NULL)
 		VOUCH_TRY(vouch__pg_replay_conflict_end(
 			connection,

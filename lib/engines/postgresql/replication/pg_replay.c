@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* This file removes what holds up WAL replay on a standby: a delay, a pause,
- * or a recovery conflict with a reader. */
+/* This file finds and removes what holds up WAL replay on a standby: a delay, a
+ * pause, or a recovery conflict with a reader. */
 #include <signal.h>
 
 #include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/replication/replication.h"
+#include "engines/postgresql/replication/replay.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/unopened/unopened.h"
 
 /* This file keeps the delay that ALTER SYSTEM had set, if any. While the file
  * exists, that delay still has to be restored. */
@@ -17,6 +18,7 @@
 enum { VALUE_SIZE = 64 };
 
 #define DELAY "recovery_min_apply_delay"
+#define IS_PAUSED "pg_get_wal_replay_pause_state() <> 'not paused'"
 
 static enum vouch_error_code value_ask(PGconn *connection, const char *sql,
 				       struct vouch_deadline deadline,
@@ -108,14 +110,8 @@ static int lacks_last_segment(PGconn *connection,
 			      struct vouch_deadline deadline)
 {
 	static const char sql[] =
-		"SELECT l >= pg_last_wal_replay_lsn() AND NOT EXISTS"
-		" (SELECT FROM pg_ls_waldir() WHERE lower(substr(name, 9)) ="
-		"  lpad(to_hex(b >> 32), 8, '0') ||"
-		"  lpad(to_hex((b & 4294967295) / bytes_per_wal_segment), 8, "
-		"'0'))"
-		" FROM pg_control_init(), "
-		"pg_lsn_mii(pg_last_wal_receive_lsn(), 1) l,"
-		" int8(l - '0/0'::pg_lsn) b";
+		"SELECT pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()"
+		" AND NOT EXISTS (SELECT" VOUCH_PG_FROM_LAST_SEGMENT ")";
 
 	return vouch__pg_select_answer(connection, sql, deadline,
 				       VOUCH_IGNORED) == VOUCH_YES;
@@ -130,8 +126,7 @@ static void delay_end(const struct vouch_config *config, PGconn *connection,
 		value_ask(connection, "SELECT current_setting('" DELAY "')",
 			  deadline, delay, &error);
 
-	if (code == VOUCH_OK && (strcmp(delay, "0") == 0 ||
-				 lacks_last_segment(connection, deadline)))
+	if (code == VOUCH_OK && strcmp(delay, "0") == 0)
 		return;
 	if (code == VOUCH_OK)
 		code = delay_suspend(config, connection, deadline, &error);
@@ -139,13 +134,12 @@ static void delay_end(const struct vouch_config *config, PGconn *connection,
 		text,
 		code == VOUCH_OK
 			? "P6-S3: this standby delays replay by %s (" DELAY
-			  "). The agent suspends the delay, so that the "
-			  "standby can be promoted or follow a new primary%s"
+			  "). The agent suspends the delay, because the "
+			  "standby is being promoted%s"
 			: "P6-S3: this standby delays replay by %s (" DELAY
-			  "). The standby cannot be promoted or follow a new "
-			  "primary until it has replayed all WAL. Set the "
-			  "delay to 0 manually, because the agent could not: "
-			  "%s",
+			  "), and cannot be promoted until it has replayed all "
+			  "WAL. Set the delay to 0 manually, because the agent "
+			  "could not: %s",
 		delay, code == VOUCH_OK ? "" : error.text);
 	if (report)
 		report(text);
@@ -183,19 +177,23 @@ static enum vouch_error_code file_suspend(const struct vouch_config *config,
 	return code;
 }
 
-enum vouch_error_code
-vouch__pg_unopened_delay_end(const struct vouch_config *config,
-			     struct vouch_deadline deadline,
-			     struct vouch_error *error)
+static int has_configured_delay(const struct vouch_config *config)
+{
+	char delay[VOUCH_NAME_SIZE];
+
+	return vouch__pg_own_value(config, DELAY, delay) &&
+	       strcmp(delay, "0") != 0;
+}
+
+/* This is for a standby that rejects connections. */
+static enum vouch_error_code file_delay_end(const struct vouch_config *config,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
 {
 	struct vouch_pg_recovery recovery;
-	char delay[VOUCH_NAME_SIZE];
 	enum vouch_error_code code;
 	int lock;
 
-	if (!vouch__pg_own_value(config, DELAY, delay) ||
-	    strcmp(delay, "0") == 0)
-		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_recovery_find(config, &recovery, error));
 	VOUCH_TRY(delay_lock(config, deadline, &lock, error));
 	code = file_suspend(config, error);
@@ -228,38 +226,72 @@ static int is_starved(const struct vouch_config *config, PGconn *connection,
 	return 0;
 }
 
-static void pause_end(const struct vouch_config *config, PGconn *connection,
-		      struct vouch_deadline deadline, vouch_tell *report)
+static void pause_end(PGconn *connection, struct vouch_deadline deadline,
+		      vouch_tell *report)
 {
-	char state[VALUE_SIZE];
-	struct vouch_error error = { 0 };
-
-	if (value_ask(connection,
-		      "SELECT CASE WHEN pg_is_in_recovery()"
-		      " THEN pg_get_wal_replay_pause_state() END",
-		      deadline, state, &error) != VOUCH_OK ||
-	    state[0] == '\0' || strcmp(state, "not paused") == 0 ||
-	    is_starved(config, connection, deadline) ||
-	    lacks_last_segment(connection, deadline))
-		return;
-	if (vouch__pg_command(connection, "SELECT pg_wal_replay_resume()",
-			      deadline, &error) == VOUCH_OK &&
+	if (vouch__pg_select_answer(connection, "SELECT " IS_PAUSED, deadline,
+				    VOUCH_IGNORED) == VOUCH_YES &&
+	    vouch__pg_command(connection, "SELECT pg_wal_replay_resume()",
+			      deadline, VOUCH_IGNORED) == VOUCH_OK &&
 	    report)
 		report("P6-S3: WAL replay was paused on this standby. The "
-		       "agent "
-		       "resumed replay, so that the standby can be promoted or "
-		       "follow a new primary");
+		       "agent resumed replay, because the standby is being "
+		       "promoted");
 }
 
-void vouch__pg_late_end(const struct vouch_config *config, PGconn *connection,
-			struct vouch_deadline deadline, vouch_tell *report)
+/* Returns true if replay is held, and could continue without harm. */
+static int is_held(const struct vouch_config *config, PGconn *connection,
+		   struct vouch_deadline deadline)
 {
-	delay_end(config, connection, deadline, report);
-	pause_end(config, connection, deadline, report);
+	return vouch__pg_select_answer(connection,
+				       "SELECT pg_is_in_recovery() AND "
+				       "(current_setting('" DELAY
+				       "') <> '0' OR " IS_PAUSED ")",
+				       deadline, VOUCH_IGNORED) == VOUCH_YES &&
+	       !is_starved(config, connection, deadline) &&
+	       !lacks_last_segment(connection, deadline);
 }
 
-/* --- later -------------------------------------------------------------------
- */
+int vouch__pg_held_observe(const struct vouch_config *config,
+			   struct vouch_deadline deadline,
+			   struct vouch_pg_unopened *files)
+{
+	VOUCH_PG_POOLED(connection, config, NULL);
+	struct vouch_error error = { 0 };
+
+	if (vouch__pg_is_starting(config))
+		return has_configured_delay(config) &&
+		       vouch__pg_unopened_observe(config, deadline, files,
+						  &error) == VOUCH_OK;
+	return vouch__pg_ask_local(config, deadline, &connection, NULL,
+				   &error) == VOUCH_OK &&
+	       is_held(config, connection, deadline) &&
+	       vouch__pg_files_observe(config, deadline, files, &error) ==
+		       VOUCH_OK;
+}
+
+void vouch__pg_replay_release(const struct vouch_config *config,
+			      struct vouch_deadline deadline,
+			      vouch_tell *report)
+{
+	VOUCH_PG_CONNECTION(connection);
+	struct vouch_error error = { 0 };
+	enum vouch_error_code code =
+		vouch__pg_is_starting(config)
+			? file_delay_end(config, deadline, &error)
+			: vouch__pg_connect_local(config, deadline, &connection,
+						  NULL, &error);
+
+	if (code == VOUCH_OK && connection &&
+	    is_held(config, connection, deadline)) {
+		delay_end(config, connection, deadline, report);
+		pause_end(connection, deadline, report);
+		code = vouch__pg_replay_conflict_end(connection, deadline,
+						     report, &error);
+	}
+	if (code != VOUCH_OK && report)
+		report(error.text);
+}
 
 enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
 					     struct vouch_deadline deadline,
@@ -282,32 +314,35 @@ enum vouch_error_code vouch__pg_delay_return(const struct vouch_config *config,
 	return vouch__pg_file_remove(config, KEPT, error);
 }
 
-enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,
-					      struct vouch_deadline deadline,
-					      char delay[VOUCH_NAME_SIZE],
-					      struct vouch_error *error)
+void vouch__pg_delay_observe(const struct vouch_config *config,
+			     const struct vouch_member *member,
+			     struct vouch_deadline deadline,
+			     struct vouch_delay *delay)
 {
 	static const char sql[] =
-		"SELECT CASE WHEN pg_is_in_recovery() THEN "
-		"nullif(current_setting('" DELAY "'), '0') END";
+		"SELECT nullif(current_setting('" DELAY "'), '0'), " IS_PAUSED
+		", floor(extract(epoch FROM pg_last_xact_replay_timestamp()))"
+		" WHERE pg_is_in_recovery()";
 	VOUCH_PG_RESULT(result);
 
-	delay[0] = '\0';
-	VOUCH_TRY(vouch__pg_ask(config, NULL, sql, deadline, &result, error));
-	(void)vouch__pg_value_text(result, 0, 0, delay, VOUCH_NAME_SIZE);
-	return VOUCH_OK;
+	memset(delay, 0, sizeof(*delay));
+	if (vouch__pg_ask(config, member, sql, deadline, &result,
+			  VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	(void)vouch__pg_value_text(result, 0, 0, delay->setting,
+				   sizeof(delay->setting));
+	delay->is_paused = vouch__pg_value_answer(result, 0, 1) == VOUCH_YES;
+	(void)vouch__pg_value_u64(result, 0, 2, &delay->replayed_s);
 }
 
 int vouch__pg_is_delayed(const struct vouch_config *config,
 			 struct vouch_deadline deadline)
 {
-	char delay[VOUCH_NAME_SIZE];
+	struct vouch_delay delay;
 
 	/* A suspension writes the file before it changes the setting. */
-	return (vouch__pg_delay_observe(config, deadline, delay,
-					VOUCH_IGNORED) == VOUCH_OK &&
-		delay[0] != '\0') ||
-	       vouch__pg_file_exists(config, KEPT);
+	vouch__pg_delay_observe(config, NULL, deadline, &delay);
+	return delay.setting[0] != '\0' || vouch__pg_file_exists(config, KEPT);
 }
 
 /* --- Recovery conflicts --- */

@@ -7,6 +7,7 @@
 #include "common/config.h"
 #include "engines/engine.h"
 #include "engines/postgresql/client/handles.h"
+#include "engines/postgresql/replication/replay.h"
 
 /*
  * Members acknowledge under standby names (P6-S1). PostgreSQL counts
@@ -243,42 +244,6 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_failover_slots_missing(
 	const struct vouch_member *standby, struct vouch_deadline deadline,
 	char names[VOUCH_TEXT_SIZE], struct vouch_error *error);
 
-/*
- * A standby may replay late on purpose, because of recovery_min_apply_delay
- * or a pause. PostgreSQL ends both at a promotion, but the proof needs all
- * WAL replayed before that (P6-S3). So the agent ends them when it is asked
- * to promote, and restores the delay once the standby follows a primary.
- */
-
-/* A failure is reported, and the proof then shows what is missing. During a
- * delay or a pause, a standby that lost its primary follows no other one, so
- * commits may wait for it (P6-F3). */
-void vouch__pg_late_end(const struct vouch_config *config, PGconn *connection,
-			struct vouch_deadline deadline, vouch_tell *report);
-
-/* The first function reads the apply delay of this node's standby for
- * people, such as "1h", or "" if there is none. The second restores a delay
- * that a request for promotion has suspended. It connects only if there is
- * one. */
-enum vouch_error_code vouch__pg_delay_observe(const struct vouch_config *config,
-					      struct vouch_deadline deadline,
-					      char delay[VOUCH_NAME_SIZE],
-					      struct vouch_error *error);
-
-VOUCH_PG_IMPLEMENTS(delay_return) vouch__pg_delay_return;
-
-/* Returns true if the standby has a delay, even a suspended one. */
-VOUCH_PG_IMPLEMENTS(is_delayed) vouch__pg_is_delayed;
-
-/* Terminates the sessions that block this standby's replay, and reports
- * them. It then waits for replay to catch up, for at most a third of the
- * time. It returns VOUCH_OK even if replay is still behind, which the
- * evidence then shows. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_replay_conflict_end(PGconn *connection,
-			      struct vouch_deadline deadline,
-			      vouch_tell *report, struct vouch_error *error);
-
 /* --- two sites ------------------------------------------------------------ */
 
 /* What `vouch site` does with PostgreSQL. Call all of it as the database's
@@ -326,12 +291,6 @@ vouch__pg_slots_hide(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_slots_return(const struct vouch_config *config,
 		       struct vouch_error *error);
-
-/* Suspends recovery_min_apply_delay on a standby that rejects connections. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_unopened_delay_end(const struct vouch_config *config,
-			     struct vouch_deadline deadline,
-			     struct vouch_error *error);
 
 /* Returns true if the file VOUCH_PG_REPORT may exist. */
 int vouch__pg_is_reported(const struct vouch_config *config);

@@ -201,6 +201,26 @@ enum vouch_error_code vouch__pg_unopened_observe(
 	return code;
 }
 
+enum vouch_error_code vouch__pg_files_observe(const struct vouch_config *config,
+					      struct vouch_deadline deadline,
+					      struct vouch_pg_unopened *it,
+					      struct vouch_error *error)
+{
+	struct vouch_pg_catalogs copy;
+	struct vouch_pg_control control;
+	enum vouch_error_code code;
+
+	memset(it, 0, sizeof(*it));
+	it->postmaster = vouch__pg_pid_written(config);
+	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
+	VOUCH_TRY(identity_read(config, it, error));
+	(void)vouch__pg_catalogs_load(
+		config, it->started + (uint64_t)it->postmaster, &copy);
+	code = files_read(config, &control, deadline, &copy, it, error);
+	vouch__pg_catalogs_release(&copy);
+	return code;
+}
+
 static int observe(const struct vouch_config *config,
 		   struct vouch_deadline deadline, struct vouch_pg_unopened *it)
 {

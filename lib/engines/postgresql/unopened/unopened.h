@@ -22,7 +22,13 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_unopened_observe(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	struct vouch_pg_unopened *facts, struct vouch_error *error);
 
-/* If that function fails, these return false and change nothing. */
+/* Reads the WAL position and the records in the same way on a standby that
+ * accepts connections, however far its replay is. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_files_observe(
+	const struct vouch_config *config, struct vouch_deadline deadline,
+	struct vouch_pg_unopened *facts, struct vouch_error *error);
+
+/* If the first function fails, these return false and change nothing. */
 int vouch__pg_is_unopened(const struct vouch_config *config,
 			  struct vouch_deadline deadline);
 int vouch__pg_unopened_probe(const struct vouch_config *config,
