@@ -35,6 +35,10 @@ class Cluster:
     def configure(self) -> None:
         pass
 
+    def standbys(self, primary: str) -> int:
+        """A logical consumer streams as the role lab."""
+        return int(self.it.sql(primary, "select count(*) from pg_stat_replication where state = 'streaming' and usename <> 'lab'"))
+
     def can_fail_over(self, primary: str) -> bool:
         return len(pacemaker.successors(self.lab, primary)) == 2
 
@@ -58,7 +62,7 @@ class Cluster:
         def is_ready() -> bool:
             time.sleep(1)
             since, primary = time.monotonic_ns() - 10**9, self.it.promoted()
-            return bool(primary and self.it.streaming(primary) == 2 and self.can_fail_over(primary) and self.all_succeed(primary, since))
+            return bool(primary and self.standbys(primary) == 2 and self.can_fail_over(primary) and self.all_succeed(primary, since))
 
         self.it.wait_for("both standbys stream, a failover is possible, and all clients succeed", is_ready)
         return str(self.it.promoted())
