@@ -12,6 +12,7 @@
 #include "port/pg_bswap.h"
 #include "replication/slot.h"
 #include "tcop/pquery.h"
+#include "utils/inval.h"
 #include "utils/memutils.h"
 #include "utils/timestamp.h"
 
@@ -22,6 +23,7 @@ static XLogRecPtr safe_lsn; /* an acknowledged end of a WAL record */
 static TimestampTz held_since;
 static char *held_message;
 static size_t held_length;
+static bool is_call_expected;
 
 static bool is_logical(void)
 {
@@ -63,7 +65,7 @@ static bool record_is_acknowledged(void)
 
 /* A shutdown waits until the consumer has confirmed all WAL. So the sender
  * exits if the standbys have stopped acknowledging. */
-static void acknowledgement_await(void)
+static void acknowledgement_await(int timeout_ms)
 {
 	const TimestampTz now = GetCurrentTimestamp();
 
@@ -74,7 +76,7 @@ static void acknowledgement_await(void)
 			errmsg("the database system is shutting down"));
 	(void)WaitLatch(MyLatch,
 			WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
-			POLL_MS, PG_WAIT_EXTENSION);
+			timeout_ms, PG_WAIT_EXTENSION);
 }
 
 /* A consumer resumes from a keepalive's position, and would skip the commits
@@ -89,7 +91,7 @@ static void keepalive_put(const char *original)
 	if (!is_acknowledged(pg_ntoh64(position))) {
 		position = pg_hton64(safe_lsn);
 		memcpy(message + 1, &position, sizeof(position));
-		acknowledgement_await();
+		acknowledgement_await(POLL_MS);
 	}
 	next.putmessage_noblock('d', message, sizeof(message));
 }
@@ -139,7 +141,7 @@ static int on_flush_if_writable(void)
 		next.putmessage_noblock('d', held_message, held_length);
 		held_discard();
 	} else if (held_message) {
-		acknowledgement_await();
+		acknowledgement_await(POLL_MS);
 	}
 	return next.flush_if_writable();
 }
@@ -147,6 +149,18 @@ static int on_flush_if_writable(void)
 static bool on_output_check(void)
 {
 	return held_message || next.is_send_pending();
+}
+
+/* Nothing wakes a process that does not stream, so its first pauses are short. */
+static void position_await(XLogRecPtr lsn)
+{
+	for (int ms = 1; !is_acknowledged(lsn); ms = Min(ms + 1, POLL_MS)) {
+		acknowledgement_await(ms);
+		ResetLatch(MyLatch);
+		if (MyProcPort && !pq_check_connection())
+			InterruptPending = ClientConnectionLost = true;
+		CHECK_FOR_INTERRUPTS();
+	}
 }
 
 /* A new slot's snapshot, which an initial copy uses, comes from the WAL and
@@ -163,13 +177,7 @@ static void new_slot_await(ReplicationSlot *slot)
 		slot->data.persistency = RS_EPHEMERAL;
 		SpinLockRelease(&slot->mutex);
 	}
-	do {
-		acknowledgement_await();
-		ResetLatch(MyLatch);
-		if (!pq_check_connection())
-			InterruptPending = ClientConnectionLost = true;
-		CHECK_FOR_INTERRUPTS();
-	} while (!is_acknowledged(slot->data.confirmed_flush));
+	position_await(slot->data.confirmed_flush);
 	if (is_persistent)
 		ReplicationSlotPersist();
 }
@@ -192,4 +200,33 @@ void consumer_attach(PQcommMethods *methods)
 	methods->putmessage_noblock = on_stream_message;
 	methods->flush_if_writable = on_flush_if_writable;
 	methods->is_send_pending = on_output_check;
+}
+
+/*
+ * An SQL function decodes up to the flush position at its start. It resets the
+ * caches once it has chosen that position and acquired the slot, and again
+ * after it has released the slot. An error in the first reset consumes nothing,
+ * but causes a further reset, which must not wait.
+ */
+static void on_cache_reset(Datum unused, Oid relation)
+{
+	if (OidIsValid(relation) || (am_walsender && !ActivePortal))
+		return;
+	if (!is_logical()) {
+		is_call_expected = true;
+	} else if (is_call_expected && !RecoveryInProgress()) {
+		is_call_expected = false;
+		position_await(flushed_lsn());
+	}
+}
+
+void consumer_call_expect(void)
+{
+	static bool is_registered;
+
+	if (!holds_consumers || session_is_exempt())
+		return;
+	if (!is_registered)
+		CacheRegisterRelcacheCallback(on_cache_reset, 0);
+	is_registered = is_call_expected = true;
 }

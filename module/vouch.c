@@ -129,6 +129,14 @@ static pg_noinline void promotion_check(void)
 				"status\"."));
 }
 
+static bool is_decoding_function(Oid function)
+{
+	return function == F_PG_LOGICAL_SLOT_GET_CHANGES ||
+	       function == F_PG_LOGICAL_SLOT_GET_BINARY_CHANGES ||
+	       function == F_PG_LOGICAL_SLOT_PEEK_CHANGES ||
+	       function == F_PG_LOGICAL_SLOT_PEEK_BINARY_CHANGES;
+}
+
 /* A fast-path call, such as lo_read(), passes no other hook. */
 static void on_access(ObjectAccessType type, Oid class, Oid object, int column,
 		      void *argument)
@@ -137,6 +145,8 @@ static void on_access(ObjectAccessType type, Oid class, Oid object, int column,
 		next_access(type, class, object, column, argument);
 	if (type != OAT_FUNCTION_EXECUTE)
 		return;
+	if (unlikely(is_decoding_function(object)))
+		consumer_call_expect();
 	if (object == F_PG_PROMOTE)
 		promotion_check();
 	else if (unlikely(shared->primary_reads != READS_RELEASED))

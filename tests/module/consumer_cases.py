@@ -204,5 +204,30 @@ def initial_copy(it: Installation) -> None:
     it.check_equal("the completed slot survives a crash", "one" in server.start("a", *SETTINGS).sql(slots), True)
 
 
-COMPARED = [held_consumer, consumer_positions, consumer_restart, initial_copy]
+def decoding_functions(it: Installation) -> None:
+    server = publisher(it, "a")
+    standby, client = Standby(server, "a"), Session(server, "postgres")
+    count = "SELECT count(*) FROM pg_logical_slot_%s_changes('feed', NULL, NULL, 'skip-empty-xacts', 'on')"
+    server.sql(insert(1))
+    for function in ("peek", "peek_binary", "get_binary", "get"):
+        is_held = client.send(count % function).outcome == "waits"
+        it.differs(f"pg_logical_slot_{function}_changes() returns no unreplicated row", is_held, True, False)
+        if is_held:
+            client.cancel()
+            it.check_equal("a cancel ends that wait", client.result(), "57014")
+    client.send(count % "get")
+    standby.acknowledge()
+    it.differs("the cancelled calls have consumed nothing", client.result(), 3, 0)
+    # This statement prepares the function once, and calls it before and after the commit that it waits for.
+    writer = server.agent_session()
+    writer.execute(["BEGIN", insert(2)])
+    client.send("WITH i AS (INSERT INTO t VALUES (3), (2) ON CONFLICT (id) DO UPDATE SET id = t.id RETURNING id)"
+                " SELECT count(*) FROM i, pg_logical_slot_peek_changes('feed', NULL, id)")
+    until(lambda: standby.acknowledge() and server.event(client.pid) == "transactionid")
+    writer.execute(["COMMIT"])
+    until(lambda: server.event(client.pid) in ("Extension", "SyncRep"))
+    it.differs("each call within a statement waits", server.event(client.pid), "Extension", "SyncRep")
+
+
+COMPARED = [decoding_functions, held_consumer, consumer_positions, consumer_restart, initial_copy]
 INTERFACE = [consumer_contracts, consumer_shutdown]
