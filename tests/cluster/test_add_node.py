@@ -191,9 +191,6 @@ def obstacles(report: Report) -> None:
     earlier = releases.stage(releases.WITHOUT_MAJORITY)
     with fresh_lab("ao", "--nodes", "4", "--frugal") as it:
         set_up(it, 3)
-        # The manual's downgrade deletes the parameters that the earlier release rejects.
-        it.on("n1", *RESOURCE, "--delete-parameter", "logical_consumers")
-        it.on("n1", "crm_resource", "--wait", timeout=300)
         device = it.on("n1", "cibadmin", "--query", "--xpath", "//primitive[@id='fence-n4']").stdout
         it.on("n1", "cibadmin", "--modify", "--xml-text", device.replace('value="n4"', 'value="n9"'))
         refused(it, report, "n1", ["member", "add", "n4"], "no fence device for n4")
