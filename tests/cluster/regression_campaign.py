@@ -27,7 +27,7 @@ INSIDE = "/var/lib/postgresql/regression"  # a node's own
 PLAIN_PORT = "5433"
 ONE_TEST = re.compile(r"^\s*(?:test\s+)?([\w.-]+)\s+\.\.\. (ok|FAILED)", re.MULTILINE)
 MIRRORS = ("http://deb.debian.org/debian bookworm main", "http://deb.debian.org/debian-security bookworm-security main")
-SID = "http://deb.debian.org/debian sid main"
+NEWEST = ("http://deb.debian.org/debian sid main", "http://deb.debian.org/debian experimental main")
 KEYS = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Runner, folder, schedule, and the database that the expected output names.
 SUITES = {
@@ -52,13 +52,13 @@ def source() -> str:
 
 
 def debian_source(major: str, version: str = "") -> str:
-    """Without a version, the source comes from sid."""
+    """Without a version, the source comes from sid or experimental."""
     tree = "%s/postgresql-%s" % (WORK, version.partition("-")[0] or major)
     if os.path.exists(tree):
         return tree
     os.makedirs(WORK + "/apt/lists/partial", exist_ok=True)
     with open(WORK + "/apt/sources.list", "w", encoding="utf-8") as file:
-        file.writelines("deb-src [signed-by=%s] %s\n" % (KEYS, mirror) for mirror in (MIRRORS if version else (SID,)))
+        file.writelines("deb-src [signed-by=%s] %s\n" % (KEYS, mirror) for mirror in (MIRRORS if version else NEWEST))
     apt = ("apt-get", "-q", "-o", "Dir::Etc::SourceList=%s/apt/sources.list" % WORK, "-o", "Dir::Etc::SourceParts=/dev/null",
            "-o", "Dir::State::Lists=%s/apt/lists" % WORK)
     step(*apt, "update")
