@@ -272,6 +272,8 @@ def downgrade(report: Report, it: Lab) -> None:
     vouch(it, "n1", "contract set --k=0")
     done = typed(it, "n1", commands("rolling-upgrade.md", "Downgrade to a release without the server module")[0])
     report.check("downgrade: the manual's commands succeed", done.returncode == 0, done.stdout + done.stderr)
+    it.on("n1", "crm_resource", "--resource", "pgsql", "--delete-parameter", "server_module")
+    Pair(it).idle("n1")
     for node in sorted(("n1", "n2", "n3"), key=lambda name: name == str(it.promoted())):
         install(it, node, releases.stage(EARLIER))
         it.wait_for("both standbys stream", it.all_stream)

@@ -28,6 +28,9 @@ def fail_over(report, system):
     with lab("qt", "--frugal", *system.OPTIONS) as it:
         cluster = system(it)
         old = cluster.wait_until_ready()
+        resource = it.on(old, "cibadmin", "--query", "--scope=resources").stdout
+        report.check(system.TITLE + ": only turning the module off takes a parameter",
+                     ("server_module" in resource) != system.HAS_MODULE, resource)
         # Replication is cut first, so that the timeouts expire before the fencing on a machine of any speed.
         it.run("stall")
         it.wait_for("each driver has cancelled an insert, queried its row and retried it", lambda: has_retried(cluster))

@@ -13,7 +13,7 @@ from fresh import NODES, fed, join, scripted, survives  # noqa: E402
 from labtest import PG_BIN, TOP, lab, main  # noqa: E402
 
 
-def take_over(it, report, name, with_module=3):
+def take_over(it, report, name):
     report = report.about(name)
     for node in NODES[1:]:
         it.on(node, "rm", "/etc/vouch/pgsql.conf")
@@ -32,7 +32,7 @@ def take_over(it, report, name, with_module=3):
     report.check("no failure is left, and no score of a former agent", "Failed" not in said and "master-" not in said, said)
     said = fed(it, "n2", "doctor", "--proof").stdout
     report.check("doctor finds no drift", "match those on n1" in said and "-drift" not in said and "pending-restart" not in said, said)
-    report.check("%d servers have the module" % with_module, said.count("the server module is active on") == with_module, said)
+    report.check("every server has the module", said.count("the server module is active on") == 3, said)
     report.check("second calls change nothing", not scripted(it, "n1", "setup")["changed"] and not join(it, "n2")["changed"])
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1")
@@ -55,7 +55,7 @@ def plain(report):
 def adopted(report):
     with lab("setupa", "--manual-replication") as it:
         it.on("n1", "vouch", "adopt")
-        take_over(it, report, "adopted by hand", with_module=0)
+        take_over(it, report, "adopted by hand")
 
 
 def of_agent(report, name, agent, k):
