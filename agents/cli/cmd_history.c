@@ -10,6 +10,7 @@
 #include "records/events/alert_spool.h"
 #include "summary/decision.h"
 #include "summary/loss_text.h"
+#include "summary/report.h"
 
 struct listing {
 	const struct cli *cli;
@@ -383,13 +384,19 @@ static void lines_begin(struct lines *lines,
 	}
 }
 
+static int is_failover(const struct vouch_happening *happening)
+{
+	return happening->is_whole == VOUCH_YES &&
+	       !vouch__happening_claim(happening, NULL).has_all_wal;
+}
+
 /* The server is asked only if the list has a failover. */
 static void writers_check(const struct cli *cli,
 			  const struct vouch_happenings *list,
 			  struct vouch_writers *writers)
 {
 	for (uint32_t i = 0; i < list->count && !writers->found; i++)
-		if (vouch__happening_may_lose(&list->items[i]))
+		if (is_failover(&list->items[i]))
 			vouch__writers_check(
 				&cli->call.config,
 				vouch__engine_find(cli->call.config.engine),
@@ -428,21 +435,30 @@ void history_lines_write(const struct cli *cli,
 	vouch__writers_release(&writers);
 }
 
-/* "nothing_missing" is not claimed for a failover with asynchronous writers. */
-static void writers_put(const struct vouch_writers *writers,
-			const struct vouch_happening *happening,
-			struct json_object *event)
+/* A stored "nothing_missing" is only the proof's coverage. In the output it
+ * means no data loss, also in the journal's own record of the event. */
+static void claim_put(const struct vouch_writers *writers,
+		      const struct vouch_happening *happening,
+		      struct json_object *event, struct json_object *records)
 {
-	char names[VOUCH_DETAILS_SIZE];
+	const struct vouch_loss_claim claim =
+		vouch__happening_claim(happening, writers);
+	const int is_shown =
+		!happening->is_disowned && vouch__loss_exceptions(&claim) == 0;
 
-	if (!vouch__happening_may_lose(happening))
+	if (happening->is_whole != VOUCH_YES)
+		return;
+	field_flag(event, "nothing_missing", is_shown);
+	vouch__loss_claim_put(&claim, event);
+	VOUCH_EACH_ELEMENT (record, records)
+		if (is_shown && vouch__report_is(record, "outcome", "succeeded") &&
+		    vouch__report_is(record, "request", happening->request))
+			field_flag(record, "nothing_missing", 1);
+	if (!is_failover(happening))
 		return;
 	field_text(event, "server_module",
-		   vouch__module_status_name(happening->former_module));
+		   vouch__module_status_name(happening->facts.module));
 	vouch__writers_put(writers, happening->at, event);
-	if (vouch__writers_phrase(writers, happening->at, names,
-				  sizeof(names)) > 0)
-		field_flag(event, "nothing_missing", 0);
 }
 
 void history_events_add(const struct cli *cli,
@@ -452,6 +468,9 @@ void history_events_add(const struct cli *cli,
 	char title[VOUCH_TITLE_SIZE], details[VOUCH_DETAILS_SIZE];
 	struct vouch_writers writers = { 0 };
 
+	VOUCH_EACH_ELEMENT (record, all)
+		if (json_object_object_get(record, "nothing_missing"))
+			field_flag(record, "nothing_missing", 0);
 	writers_check(cli, list, &writers);
 	VOUCH_EACH (one, list->items, list->count) {
 		struct json_object *event = json_object_new_object();
@@ -466,7 +485,7 @@ void history_events_add(const struct cli *cli,
 		{
 			field_json(event, key, json_object_get(value));
 		}
-		writers_put(&writers, one, event);
+		claim_put(&writers, one, event, all);
 		if (one->loss)
 			field_json(event, "loss",
 				   vouch__shape_json(&vouch__loss_shape,

@@ -316,7 +316,7 @@ const struct cli_command cli_commands[] = {
 		.group = PLANNED,
 		.run = cmd_switchover,
 		.arguments = "NODE",
-		.help = "make the standby NODE the primary, without data loss",
+		.help = "make the standby NODE the primary",
 		.more = "Run this command as root on any node where Pacemaker "
 			"runs. It shows its plan, and asks for confirmation. "
 			"Pacemaker stops the primary, and NODE receives the "
@@ -581,7 +581,7 @@ const struct cli_command cli_commands[] = {
 			"rejoin' there.\n\n"
 			"The command is refused in these cases:\n"
 			"- Another node may still accept writes.\n"
-			"- A node can be promoted without data loss, or "
+			"- A node can be promoted with a proof, or "
 			"another standby has more WAL.\n"
 			"- The data directory on this node was replaced.\n\n"
 			"If the command is interrupted, run it again on the "

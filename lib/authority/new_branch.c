@@ -239,8 +239,9 @@ enum vouch_error_code vouch__branch_need_check(struct vouch_branching *it)
 	if (node != VOUCH_NO_NODE)
 		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
-			"%s can be promoted without data loss (P6-S1). To see "
-			"what delays its promotion, run: vouch status",
+			"%s can be promoted without accepting data loss "
+			"(P6-S1). To see what delays its promotion, run: "
+			"vouch status",
 			it->evidence.nodes[node].name);
 	if (!may_lack_commits(&trial->verdict))
 		return vouch__error_set(

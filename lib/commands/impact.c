@@ -569,12 +569,37 @@ int impact_name_takeover(struct impact *impact,
 			     "vouch could not list the replication slots on "
 			     "%s. The new primary may lack those slots.",
 			     from->name);
+	impact->empties_unlogged =
+		left.is_listed[VOUCH_ITEM_UNLOGGED] && !left.is_out_of_memory
+			? VOUCH_NO
+			: VOUCH_UNKNOWN;
+	VOUCH_EACH (item, left.items, left.count)
+		if (item->kind == VOUCH_ITEM_DATABASE ||
+		    (item->kind == VOUCH_ITEM_UNLOGGED &&
+		     strcmp(item->detail, "column sequence") != 0))
+			impact->empties_unlogged = VOUCH_YES;
 	impact_warn_of_statistics(impact, config, to);
 	role_change_expect(impact);
 	for (size_t i = 0; i < left.count; i++)
 		loses |= strcmp(left.items[i].detail, "column sequence") != 0;
 	impact->is_out_of_memory |= left.is_out_of_memory;
 	return loses;
+}
+
+void impact_claim_show(const struct impact *impact,
+		       struct vouch_loss_claim claim, FILE *out)
+{
+	char phrase[VOUCH_SENTENCE_SIZE];
+
+	claim.facts.empties_unlogged = impact->empties_unlogged;
+	vouch__loss_claim_phrase(&claim, phrase, sizeof(phrase));
+	if (vouch__loss_exceptions(&claim) == 0)
+		(void)fprintf(out, "There is %s.\n", phrase);
+	else
+		(void)fprintf(out,
+			      "Every synchronously replicated commit is kept, "
+			      "but %s.\n",
+			      phrase);
 }
 
 void impact_warn_of_unlogged(struct impact *impact)

@@ -17,6 +17,7 @@
 
 #include "call/call.h"
 #include "engines/postgresql/inventory/inventory.h"
+#include "summary/loss_claim.h"
 
 struct impact_entry;
 
@@ -29,6 +30,8 @@ struct impact {
 	/* The command replaces the database, and has put in `before` what it
 	 * promises. Then a sentence of the plan excuses only a setting. */
 	int is_promise;
+	/* This is set by impact_name_takeover(). */
+	enum vouch_answer empties_unlogged;
 };
 
 /* Forgets all entries, and takes the inventory of config's server. Adds a
@@ -59,6 +62,10 @@ void impact_expects(struct impact *impact, enum vouch_item_kind kind,
 /* The plan has a warning that allows no difference. */
 #define impact_warns(impact, ...)                                              \
 	impact_add(impact, IMPACT_WARNING, 0, NULL, __VA_ARGS__)
+
+/* Writes what a takeover with these facts loses, as one line. */
+void impact_claim_show(const struct impact *impact,
+		       struct vouch_loss_claim claim, FILE *out);
 
 /* Returns the number of entries that destroy data. No entry is added twice. */
 size_t impact_loss_count(const struct impact *impact);

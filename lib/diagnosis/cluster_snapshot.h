@@ -27,6 +27,7 @@
 #include "records/events/hook_results.h"
 #include "records/peers/server_states.h"
 #include "summary/loss_text.h"
+#include "summary/loss_claim.h"
 
 /* A caller names what it needs besides this node's server. */
 enum snapshot_part {
@@ -123,6 +124,7 @@ struct look {
 	struct vouch_loss last_loss;	 /* zeros: none */
 
 	struct vouch_writers writers;
+	struct vouch_loss_claim claim; /* of a failover now */
 
 	/* The server module of each member. */
 	struct vouch_module_state modules[VOUCH_NODES_MAX];

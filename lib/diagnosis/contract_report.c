@@ -461,7 +461,7 @@ static void contract_answer(const struct look *snapshot, int losses,
 	commits_say(&it);
 	if (snapshot->view.quorate != VOUCH_NO)
 		losses_say(&it);
-	(void)vouch__writers_qualify(&snapshot->writers, NULL, summary);
+	(void)vouch__loss_claim_make(&snapshot->claim, summary);
 	/* A live change announces only its transitional contract. */
 	if (is_contract_changing(snapshot))
 		vouch__summary_also(summary, "amendment",
@@ -522,6 +522,7 @@ static void report_make(const struct look *snapshot, struct vouch_call *call,
 
 	contract_answer(snapshot, summarize(snapshot).now, &call->summary);
 	field_json(json, "summary", vouch__summary_json(&call->summary));
+	vouch__loss_claim_put(&snapshot->claim, json);
 	vouch__writers_put(&snapshot->writers, NULL, json);
 	if (snapshot->contract.epoch != 0)
 		members_table(snapshot, vouch__table_add(json, NULL));

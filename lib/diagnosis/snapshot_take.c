@@ -11,6 +11,7 @@
 #include "call/call.h"
 #include "diagnosis/awaited_primary.h"
 #include "diagnosis/findings/findings.h"
+#include "diagnosis/history/history.h"
 #include "common/hooks.h"
 #include "common/host.h"
 #include "engines/postgresql/unprivileged.h"
@@ -492,6 +493,8 @@ static void writers_query(struct vouch_context *context,
 			  struct look *snapshot)
 {
 	const int left_ms = vouch__deadline_left_ms(deadline);
+	const uint32_t primary =
+		members_primary(snapshot->config, snapshot->probes);
 
 	vouch__writers_check(snapshot->config, context->engine,
 			     wanted & SNAPSHOT_FITNESS &&
@@ -499,8 +502,12 @@ static void writers_query(struct vouch_context *context,
 				     ? left_ms
 				     : VOUCH_WRITERS_BRIEF_MS,
 			     VOUCH_WRITERS_STORE_CHANGES, &snapshot->writers);
-	(void)vouch__writers_qualify(&snapshot->writers, NULL,
-				     &snapshot->summary);
+	snapshot->claim = (struct vouch_loss_claim){ .writers =
+							     &snapshot->writers };
+	if (primary < snapshot->config->member_count)
+		snapshot->claim.facts = vouch__loss_facts_predict(
+			snapshot->config, snapshot->probes[primary].epoch);
+	(void)vouch__loss_claim_make(&snapshot->claim, &snapshot->summary);
 }
 
 static void hooks_read(struct vouch_context *context, struct look *snapshot)

@@ -270,6 +270,7 @@ static struct json_object *document_make(const struct look *snapshot,
 					     &snapshot->offer.loss));
 	if (snapshot->sites)
 		field_json(json, "site", site_json(snapshot->sites));
+	vouch__loss_claim_put(&snapshot->claim, json);
 	vouch__writers_put(&snapshot->writers, NULL, json);
 	field_json(json, "server_module", status_module_json(snapshot));
 	tables_put(snapshot, json);

@@ -19,15 +19,7 @@ void status_module_write(struct json_object *json, FILE *out)
 
 	if (!PART("waiting_commits"))
 		return;
-	(void)fputs("\nThe server module is active on the primary", out);
-	if (NUMBER("keeps_seen_commits"))
-		(void)fprintf(out,
-			      ": a failover keeps every %scommit that a client "
-			      "has seen there",
-			      IS("asynchronous_writers", "wait")
-				      ? ""
-				      : "synchronous ");
-	(void)fputs(".\n", out);
+	(void)fputs("\nThe server module is active on the primary.\n", out);
 	VOUCH_EACH_ELEMENT (name, PART("waiting_for"))
 		vouch__name_list_add(&awaited,
 				     name ? json_object_get_string(name) : "?");

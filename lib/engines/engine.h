@@ -18,6 +18,7 @@
 #define VOUCH_LOCK_TIMEOUT "lock timeout"
 
 struct vouch_engine_admin;
+struct vouch_loss_facts;
 struct vouch_upgrade_job;
 
 struct vouch_engine {
@@ -303,6 +304,12 @@ struct vouch_engine {
 	enum vouch_error_code (*stop_prepare)(const struct vouch_config *,
 					      struct vouch_deadline,
 					      struct vouch_error *);
+	/* Records the facts for which the promotion to that epoch had no time,
+	 * and returns all its facts. It may be NULL. */
+	enum vouch_error_code (*loss_facts_complete)(
+		const struct vouch_config *, uint64_t epoch,
+		struct vouch_deadline, struct vouch_loss_facts *facts,
+		struct vouch_error *);
 	/* Lists those who commit asynchronously, each with its fix. */
 	enum vouch_error_code (*writers_observe)(const struct vouch_config *,
 						 struct vouch_deadline,

@@ -227,6 +227,27 @@ static void ban_record(struct vouch_context *context, struct agent *agent)
 							     &event, &warning));
 }
 
+/* The epochs' rows need a running server, and are deleted in the end. */
+static void facts_record(struct vouch_context *context, struct agent *agent)
+{
+	struct vouch_happening event;
+	struct vouch_marker marker;
+
+	if (!context->engine->loss_facts_complete ||
+	    vouch__marker_read(context->config, &marker, VOUCH_IGNORED) !=
+		    VOUCH_OK)
+		return;
+	vouch__happening_begin(&event);
+	event.end = VOUCH_END_SUCCEEDED;
+	event.epoch = marker.epoch;
+	VOUCH_COPY(event.node, context->config->node);
+	if (AGENT_WARN(context->engine->loss_facts_complete(
+		    context->config, marker.epoch, agent->deadline,
+		    &event.facts, &warning)))
+		AGENT_WARN(vouch__shared_history_add(context->config, &event,
+						     &warning));
+}
+
 static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 {
 	VOUCH_OWNED_CONTEXT(context) = { .progress = agent_log };
@@ -235,6 +256,7 @@ static enum ocf_exitcode history_publish(struct agent *agent, int is_outcome)
 	if (AGENT_WARN(agent_contract_open(agent, &context, &warning)) &&
 	    context.cluster) {
 		if (is_outcome) {
+			facts_record(&context, agent);
 			vouch__pause_finish(&context, agent->deadline);
 			ban_record(&context, agent);
 		}

@@ -9,6 +9,7 @@
 #include "common/json.h"
 #include "explain/phrase.h"
 #include "kernel/decide.h"
+#include "records/sites/site_state.h"
 #include "summary/loss_text.h"
 
 /* The same decision, made again: room for it, and for the search. */
@@ -286,10 +287,9 @@ static int story_has(const struct vouch_story *story, const char *reason)
 	return 0;
 }
 
-int vouch__story_may_lose(const struct vouch_story *story)
+int vouch__story_has_all_wal(const struct vouch_story *story)
 {
-	return story->permitted && story_has(story, "COVERED") &&
-	       !story_has(story, "SEAL_REACHED");
+	return story_has(story, "SEAL_REACHED");
 }
 
 void vouch__happening_refused(const struct vouch_proof *proof,
@@ -413,35 +413,41 @@ static int is_by_order(const struct vouch_happening *happening)
 		strstr(happening->cause_from, " SEAL"));
 }
 
-int vouch__happening_may_lose(const struct vouch_happening *happening)
+struct vouch_loss_claim
+vouch__happening_claim(const struct vouch_happening *happening,
+		       const struct vouch_writers *writers)
 {
-	return happening->is_whole == VOUCH_YES && !is_by_order(happening) &&
-	       !strstr(happening->cause_from, " SEAL_REACHED");
+	return (struct vouch_loss_claim){
+		.facts = happening->facts,
+		/* Another site's WAL is covered only by its seal. */
+		.has_all_wal = strstr(happening->cause_from, " SEAL_REACHED") ||
+			       vouch__starts_with(happening->last_primary,
+						  VOUCH_SITE_HOLDER),
+		.writers = writers,
+		.utc = happening->at,
+	};
 }
 
-static void whole_add(const struct vouch_happening *happening,
+/* Without the proof, only a certain loss is reported. */
+static void claim_add(const struct vouch_happening *happening,
 		      const struct vouch_writers *writers,
 		      char details[VOUCH_DETAILS_SIZE])
 {
-	const int counts = writers && vouch__happening_may_lose(happening);
-	const enum vouch_module_status module =
-		vouch__happening_may_lose(happening) ? happening->former_module
-						     : VOUCH_MODULE_UNKNOWN;
-	char names[VOUCH_DETAILS_SIZE / 2];
+	struct vouch_loss_claim claim =
+		vouch__happening_claim(happening, writers);
+	const size_t used = strlen(details) + strlen("; ");
+	char phrase[VOUCH_DETAILS_SIZE];
 
-	if (counts && vouch__writers_phrase(writers, happening->at, names,
-					    sizeof(names)) > 0)
-		part_add(details, "commits of %s may be lost", names);
-	else if (counts && !vouch__writers_are_complete(writers, happening->at))
-		part_add(details, "no synchronous commit lost");
-	else if (module == VOUCH_MODULE_DEGRADED)
-		part_add(details, "no acknowledged commit lost");
-	else
-		part_add(details, "no data loss");
-	if (module == VOUCH_MODULE_ACTIVE || module == VOUCH_MODULE_DEGRADED)
-		part_add(details, "the server module was %s",
-			 module == VOUCH_MODULE_ACTIVE ? "active"
-						       : "not active");
+	if (happening->is_whole != VOUCH_YES || happening->is_disowned) {
+		if (claim.facts.empties_unlogged != VOUCH_YES)
+			return;
+		claim.has_all_wal = 1;
+	}
+	if (used >= sizeof(phrase) ||
+	    (is_by_order(happening) && vouch__loss_exceptions(&claim) == 0))
+		return;
+	vouch__loss_claim_phrase(&claim, phrase, sizeof(phrase) - used);
+	part_add(details, "%s", phrase);
 }
 
 const char *vouch__module_status_name(enum vouch_module_status status)
@@ -454,23 +460,6 @@ const char *vouch__module_status_name(enum vouch_module_status status)
 	};
 
 	return names[status];
-}
-
-void vouch__module_qualify(enum vouch_module_status former,
-			   struct vouch_summary *summary)
-{
-	static const char from[] = "epoch: server module";
-
-	if (former == VOUCH_MODULE_ACTIVE)
-		vouch__summary_also(summary, from,
-				    "the server module was active on the last "
-				    "primary, so no client could cancel a "
-				    "waiting commit or read its rows there.");
-	else if (former == VOUCH_MODULE_DEGRADED)
-		vouch__summary_also(
-			summary, from,
-			"the last primary ran without the server module, so a "
-			"commit whose wait was cancelled may be missing.");
 }
 
 void vouch__happening_details(const struct vouch_happening *happening,
@@ -501,8 +490,7 @@ void vouch__happening_details(const struct vouch_happening *happening,
 	if (happening->is_disowned && !vouch__happening_is_beginning(happening))
 		part_add(details, "commits of this primary may be missing on "
 				  "all standbys");
-	else if (happening->is_whole == VOUCH_YES && !is_by_order(happening))
-		whole_add(happening, writers, details);
+	claim_add(happening, writers, details);
 	if (happening->is_heard && happening->cause[0] == '\0' &&
 	    happening->asked_by[0] == '\0')
 		part_add(details, "the time is when this node learned of the "

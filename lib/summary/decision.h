@@ -6,7 +6,7 @@
 #include "explain/remedy.h"
 #include "explain/story.h"
 #include "records/events/cluster_history.h"
-#include "records/peers/observations.h"
+#include "summary/loss_claim.h"
 #include "summary/summary.h"
 
 /* --- vetoes --------------------------------------------------------------- */
@@ -66,15 +66,16 @@ void vouch__happening_permitted(const struct vouch_proof *proof,
 /* From a veto: why. */
 void vouch__happening_refused(const struct vouch_proof *proof,
 			      struct vouch_happening *happening);
-/* As vouch__happening_may_lose(), for a verdict that any release has stored. */
-int vouch__story_may_lose(const struct vouch_story *story);
+/* Returns true if the candidate of that verdict has reached the seal. */
+int vouch__story_has_all_wal(const struct vouch_story *story);
 
 /* "n2 promoted" */
 void vouch__happening_title(const struct vouch_happening *happening,
 			    char title[VOUCH_TITLE_SIZE]);
-/* Returns true for a proven failover that can have lost asynchronous commits.
- * After a clean shutdown the new primary has all WAL. */
-int vouch__happening_may_lose(const struct vouch_happening *happening);
+/* `writers` may be NULL. The claim points into the event. */
+struct vouch_loss_claim
+vouch__happening_claim(const struct vouch_happening *happening,
+		       const struct vouch_writers *writers);
 /* "n1 was fenced; 6.3 s without writes; no data loss" */
 void vouch__happening_details(
 	const struct vouch_happening *happening,
@@ -88,8 +89,5 @@ void vouch__alert_describe(struct json_object *alert,
 
 /* Returns the value for JSON, such as "active". */
 const char *vouch__module_status_name(enum vouch_module_status status);
-/* Adds what the last primary's server module means for a failover. */
-void vouch__module_qualify(enum vouch_module_status former,
-			   struct vouch_summary *summary);
 
 #endif

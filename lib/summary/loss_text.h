@@ -22,25 +22,9 @@ void vouch__loss_signed_tell(const struct vouch_loss *loss,
 void vouch__loss_details(const struct vouch_loss *loss, char *text,
 			 size_t size);
 
-/*
- * The proof covers commits that waited for a standby. The following functions
- * keep a summary from promising more while an asynchronous writer exists.
- * `utc` is the time of a failover, or NULL for now.
- */
+/* In the following functions, `utc` is the time of a failover, or NULL for
+ * now. */
 
-/* A sentence that promises no data loss ends with one of these. */
-#define VOUCH_NONE_MISSING "No acknowledged commit is missing."
-#define VOUCH_NONE_WILL_MISS "and no acknowledged commit is lost."
-#define VOUCH_TAKES_OVER_WHOLE "take over without data loss."
-
-/* Rewrites such a sentence if a writer exists or the check was incomplete.
- * Returns true if the summary had a sentence to rewrite. */
-int vouch__writers_qualify(const struct vouch_writers *writers, const char *utc,
-			   struct vouch_summary *summary);
-/* Returns the number of writers, and names them briefly, as in
- * "role app and 2 more asynchronous writers". */
-size_t vouch__writers_phrase(const struct vouch_writers *writers,
-			     const char *utc, char *text, size_t size);
 /* Adds the field "asynchronous_writers": {"complete", "writers": [{"name",
  * "fix"}]}, with "reason" if the check was incomplete. */
 void vouch__writers_put(const struct vouch_writers *writers, const char *utc,

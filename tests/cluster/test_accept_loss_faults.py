@@ -48,7 +48,7 @@ def two_nodes(report):
             it.on(node, "sh", "-c", "echo authorization=operator >>/etc/vouch/pgsql.conf")
         it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-p", "target-role", "-v", "Unpromoted")
         it.on("n1", "crm_resource", "--wait", timeout=300)
-        refused(report, "two: not where a promotion loses nothing", sign(it, "n2", COMMAND, "n1"), "without data loss")
+        refused(report, "two: not where a promotion loses nothing", sign(it, "n2", COMMAND, "n1"), "without accepting data loss")
         it.on("n1", "vouch", "authorize", "n1", "--reason=test")
         it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
         it.wait_for("the standby follows", lambda: it.all_stream(1))

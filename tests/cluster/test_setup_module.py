@@ -17,7 +17,7 @@ from manual import commands, typed  # noqa: E402
 NODES = ("n1", "n2")
 INSTALL = "Install a build of vouch for this PostgreSQL version"
 CANCEL = "can no longer be cancelled"
-GUARANTEE = "that a client has seen there"
+GUARANTEE = "The server module is active on the primary."
 
 
 def output(it: Lab, node: str, *words: str) -> str:
@@ -134,14 +134,14 @@ def degraded(report: Report) -> None:
         for node in NODES:
             it.run("module", "hide", node)
         texts = crash(it)
-        report.check("history and explain report the former primary's module", all("module was active" in text for text in texts), texts)
+        report.check("history and explain report no exception", all("module was" not in text and "may be lost" not in text for text in texts), texts)
         for node in NODES:
             text = output(it, node, "status")
             report.check(node + " reports the degraded primary, and claims no guarantee", "is degraded" in text and INSTALL in text and
                          GUARANTEE not in text and "without data loss" not in text, text)
         history, explanation = crash(it)
         report.check("they claim less after a degraded epoch", "was not active" in history and "no data loss" not in history and
-                     "cancelled may be missing" in explanation, (history, explanation))
+                     "module was not active" in explanation, (history, explanation))
         for node in NODES:
             it.run("module", "restore", node)
         run(it, advice(output(it, "n1", "status"), "vouch restart"))

@@ -76,7 +76,7 @@ static void a_permit_says_why_nobody_else_writes(void **state)
 		assert_int_equal(summary.count, 3);
 		says(0, cases[i].first);
 		says(1, cases[i].why);
-		says(2, "No acknowledged commit is missing.");
+		says(2, VOUCH_NONE_MISSING);
 		assert_string_equal(summary.command.text, "");
 		story_end(story);
 	}

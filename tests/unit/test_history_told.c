@@ -61,7 +61,8 @@ static void one_promotion_is_reported_once(void **state)
 	strcpy(row.request, "cc7b");
 	strcpy(own.request, "cc7b");
 	strcpy(own.cause, "n1 was shut down cleanly");
-	strcpy(own.cause_from, "rule 320 SEALED");
+	strcpy(own.cause_from, "rule 510 SEAL_REACHED");
+	row.facts.empties_unlogged = VOUCH_NO;
 	own.pause_ms = 1349;
 	own.pause_least_ms = 1200;
 	own.is_whole = VOUCH_YES;
@@ -396,6 +397,8 @@ static void permit_apply(const struct vouch_finding findings[4],
 
 	memcpy(proof.verdict.findings, findings, 4 * sizeof(*findings));
 	vouch__happening_permitted(&proof, one);
+	one->facts = (struct vouch_loss_facts){ VOUCH_MODULE_ACTIVE, VOUCH_NO,
+						VOUCH_NO, VOUCH_NO };
 }
 
 static void the_permit_says_why(void **state)
@@ -443,6 +446,80 @@ static void the_last_primary_may_be_the_next(void **state)
 		&one);
 	says(&one, "n1 promoted again",
 	     "PostgreSQL had crashed or was stopped; no data loss");
+}
+
+/* Of all combinations of the facts, only the positive ones make the claim. */
+static void no_data_loss_needs_every_fact(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 4 * 3 * 3 * 3 * 2; i++) {
+		const struct vouch_loss_claim claim = {
+			.facts = { i % 4, i / 4 % 3, i / 12 % 3, i / 36 % 3 },
+			.has_all_wal = i / 108,
+		};
+		const struct vouch_loss_facts *facts = &claim.facts;
+		const int is_shown =
+			facts->empties_unlogged == VOUCH_NO &&
+			(claim.has_all_wal ||
+			 (facts->module == VOUCH_MODULE_ACTIVE &&
+			  facts->is_guarded != VOUCH_YES &&
+			  facts->has_asynchronous_commits == VOUCH_NO));
+		struct vouch_summary summary = { .count = 0 };
+		const char *text = summary.sentences[0].text;
+
+		vouch__summary_say(&summary, "", "n2 can " VOUCH_TAKES_OVER);
+		assert_true(vouch__loss_claim_make(&claim, &summary));
+		assert_int_equal(!!strstr(text, "without data loss"), is_shown);
+		assert_int_equal(!!strstr(text, ", but "), !is_shown);
+	}
+}
+
+#define SO_ROWS ", so rows that a client has seen may be lost"
+
+static void the_line_names_each_exception(void **state)
+{
+	static const struct {
+		struct vouch_loss_facts facts;
+		const char *details;
+	} cases[] = {
+		{ { VOUCH_MODULE_OFF, VOUCH_NO, VOUCH_UNKNOWN, VOUCH_NO },
+		  "the server module was off" SO_ROWS },
+		{ { VOUCH_MODULE_DEGRADED, VOUCH_NO, VOUCH_UNKNOWN, VOUCH_NO },
+		  "the server module was not active" SO_ROWS },
+		{ { VOUCH_MODULE_OFF, VOUCH_YES, VOUCH_UNKNOWN, VOUCH_NO },
+		  "the guard ran" SO_ROWS },
+		{ { VOUCH_MODULE_ACTIVE, VOUCH_NO, VOUCH_YES, VOUCH_YES },
+		  "an asynchronous writer ran, so its commits may be lost, and "
+		  "unlogged tables were emptied" },
+		/* This is an earlier release's record. */
+		{ { VOUCH_MODULE_UNKNOWN },
+		  "the server module may have been off" SO_ROWS
+		  ", and any unlogged tables may have been emptied" },
+	};
+
+	(void)state;
+	VOUCH_EACH (wanted, cases, VOUCH_COUNT(cases)) {
+		struct vouch_happening one = promoted("n2", 5, "01:35:37");
+		struct vouch_happening heard = one, read;
+		VOUCH_OWNED_JSON(json) = NULL;
+
+		one.is_whole = VOUCH_YES;
+		heard.facts = wanted->facts;
+		json = vouch__happening_write(&heard);
+		assert_true(vouch__happening_read(json, "", &read));
+		(void)vouch__happening_learn(&one, &read);
+		says(&one, "n2 promoted", wanted->details);
+	}
+}
+
+static void a_switchover_reports_emptied_tables(void **state)
+{
+	struct vouch_happening one = promoted("n2", 5, "01:35:37");
+
+	(void)state;
+	one.is_switchover = 1;
+	one.facts.empties_unlogged = VOUCH_YES;
+	says(&one, "n2 promoted", "switchover; unlogged tables were emptied");
 }
 
 /* What an earlier release recorded has the rule's text. */
@@ -537,6 +614,9 @@ int main(void)
 		cmocka_unit_test(no_pause_is_reported_for_a_new_history),
 		cmocka_unit_test(clocks_do_not_order_promotions),
 		cmocka_unit_test(the_later_end_counts),
+		cmocka_unit_test(no_data_loss_needs_every_fact),
+		cmocka_unit_test(the_line_names_each_exception),
+		cmocka_unit_test(a_switchover_reports_emptied_tables),
 		fixture_test(what_is_heard_is_kept_once),
 		fixture_test(a_step_is_journalled_with_its_trigger),
 		fixture_test(notes_stay_within_their_size),

@@ -8,12 +8,11 @@
 
 #include <cmocka.h>
 
-#include "diagnosis/history/history.h"
 #include "diagnosis/reports.h"
 #include "engines/postgresql/health/health.h"
 #include "summary/decision.h"
 
-#define GUARANTEE "that a client has seen"
+#define ACTIVE "The server module is active on the primary."
 
 enum { N1, N2, N3, NODES };
 
@@ -88,16 +87,17 @@ static int doctor_outcome(const char *advice)
 static void the_guarantee_needs_the_module_and_a_standby(void **state)
 {
 	(void)state;
-	assert_true(status_has("every synchronous commit " GUARANTEE));
+	assert_true(status_has(ACTIVE));
 	assert_false(status_has("Also"));
 	for (int status = 0; status < VOUCH_MODULE_ACTIVE; status++) {
 		cluster.modules[N1].status = (enum vouch_module_status)status;
-		assert_false(status_has(GUARANTEE));
+		assert_false(status_has(ACTIVE));
 		assert_false(status_has("waiting_commits"));
 	}
 	modules_set(VOUCH_MODULE_ACTIVE);
+	assert_true(status_has("\"keeps_seen_commits\":true"));
 	cluster.k = 0;
-	assert_false(status_has(GUARANTEE));
+	assert_true(status_has("\"keeps_seen_commits\":false"));
 }
 
 static void the_doctor_recommends_the_module_and_passes(void **state)
@@ -193,7 +193,6 @@ static void asynchronous_commits_are_reported_until_they_wait(void **state)
 	for (int i = 0; i < NODES; i++)
 		cluster.modules[i].forces_synchronous_commit = 1;
 	assert_false(status_has("Also"));
-	assert_true(status_has("every commit " GUARANTEE));
 }
 
 static void an_unprotected_consumer_is_reported(void **state)
@@ -243,37 +242,6 @@ static void a_stalled_consumer_is_reported(void **state)
 	assert_int_equal(doctor_outcome("Start a standby. For"), DOCTOR_WELL);
 }
 
-static void a_failover_has_the_former_epochs_guarantee(void **state)
-{
-	static const struct vouch_promoted rows[] = {
-		{ .epoch = 5, .module = VOUCH_MODULE_ACTIVE },
-		{ .epoch = 3, .module = VOUCH_MODULE_ACTIVE },
-		{ .epoch = 2, .module = VOUCH_MODULE_DEGRADED },
-	};
-	static const char *const wanted[] = {
-		[3] = "no acknowledged commit lost; the server module was not "
-		      "active",
-		[4] = "no data loss; the server module was active",
-		[5] = "no data loss",
-	};
-	struct vouch_happening event = { .is_whole = VOUCH_YES };
-	char details[VOUCH_DETAILS_SIZE];
-
-	(void)state;
-	for (uint64_t epoch = 3; epoch <= 5; epoch++) {
-		struct vouch_summary summary = { .count = 0 };
-
-		event.former_module = vouch__former_module_find(
-			rows, VOUCH_COUNT(rows), epoch);
-		vouch__happening_details(&event, NULL, details);
-		assert_string_equal(details, wanted[epoch]);
-		vouch__module_qualify(event.former_module, &summary);
-		assert_int_equal(summary.also_count, epoch != 5);
-		assert_int_equal(!!strstr(summary.also[0].text, "missing"),
-				 epoch == 3);
-	}
-}
-
 int main(void)
 {
 #define TEST(test) cmocka_unit_test_setup(test, healthy)
@@ -288,7 +256,6 @@ int main(void)
 		TEST(asynchronous_commits_are_reported_until_they_wait),
 		TEST(an_unprotected_consumer_is_reported),
 		TEST(a_stalled_consumer_is_reported),
-		TEST(a_failover_has_the_former_epochs_guarantee),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

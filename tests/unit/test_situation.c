@@ -160,7 +160,8 @@ static void all_is_well(void **state)
 	assert_string_equal(summary_text(), "well");
 	assert_string_equal(printed(),
 			    "n1 is the primary. n2 and n3 are streaming, and "
-			    "either can take over without data loss.\n");
+			    "either can take over with every synchronously "
+			    "replicated commit.\n");
 	assert_int_equal(summary.count, 2);
 	assert_string_equal(summary.command.text, "");
 }

@@ -28,7 +28,7 @@ decision_xml(const struct cli *cli, const struct vouch_story *story, char **xml,
  * journal's time of a promotion request, or NULL for a check. `advice` replaces
  * the advice of a veto. It may be NULL, and so may `evidence`. The result is
  * that of decision_show(). */
-VOUCH_MUST_CHECK int decision_tell(const struct cli *cli, const char *verdict,
+VOUCH_MUST_CHECK int decision_tell(struct cli *cli, const char *verdict,
 				   const char *evidence, const char *time,
 				   const struct vouch_summary *advice);
 

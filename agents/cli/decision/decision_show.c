@@ -270,26 +270,32 @@ static enum vouch_error_code story_of(const struct cli *cli,
 	return code;
 }
 
-/* Leaves `writers` empty unless they limit what the summary promises. */
-static void promise_qualify(const struct cli *cli,
-			    const struct vouch_story *story,
-			    const char *time_utc, struct vouch_summary *summary,
-			    struct vouch_writers *writers)
+/* Completes the summary's promise, and returns true if it has one. Leaves
+ * `writers` empty unless they limit that promise. */
+static int claim_make(struct cli *cli, const struct vouch_story *story,
+		      struct vouch_summary *summary,
+		      struct vouch_writers *writers,
+		      struct vouch_loss_claim *claim)
 {
+	const struct vouch_config *config = &cli->call.config;
 	uint64_t epoch;
+	int has_promise;
 
-	if (!vouch__story_may_lose(story))
-		return;
-	if (vouch__json_get_u64(story->verdict, "epoch", INT64_MAX, &epoch,
-				NULL) == VOUCH_OK)
-		vouch__module_qualify(
-			vouch__former_module_read(&cli->call.config, epoch),
-			summary);
-	vouch__writers_check(
-		&cli->call.config, vouch__engine_find(cli->call.config.engine),
-		VOUCH_WRITERS_BRIEF_MS, VOUCH_WRITERS_STORE_CHANGES, writers);
-	if (!vouch__writers_qualify(writers, time_utc, summary))
+	if (!story->permitted ||
+	    vouch__json_get_u64(story->verdict, "epoch", INT64_MAX, &epoch,
+				NULL) != VOUCH_OK)
+		return 0;
+	claim->facts = claim->utc ? vouch__loss_facts_recall(&cli->call, epoch)
+				  : vouch__loss_facts_predict(config, epoch - 1);
+	claim->has_all_wal = vouch__story_has_all_wal(story);
+	if (!claim->has_all_wal)
+		vouch__writers_check(config, vouch__engine_find(config->engine),
+				     VOUCH_WRITERS_BRIEF_MS,
+				     VOUCH_WRITERS_STORE_CHANGES, writers);
+	has_promise = vouch__loss_claim_make(claim, summary);
+	if (!has_promise || vouch__loss_exceptions(claim) == 0)
 		vouch__writers_release(writers);
+	return has_promise;
 }
 
 /* The summary and the table are about promotions. Another claim has its proof.
@@ -323,15 +329,17 @@ static void advice_replace(const struct vouch_summary *advice,
 	summary->command = advice->command;
 }
 
-int decision_tell(const struct cli *cli, const char *verdict,
+int decision_tell(struct cli *cli, const char *verdict,
 		  const char *evidence, const char *time_utc,
 		  const struct vouch_summary *advice)
 {
 	struct vouch_error error = { 0 };
 	struct vouch_writers writers = { 0 };
+	struct vouch_loss_claim claim = { .writers = &writers, .utc = time_utc };
 	struct vouch_summary summary;
 	struct vouch_story *story;
 	char when[WHEN_SIZE];
+	int has_promise;
 	enum vouch_error_code code =
 		story_of(cli, verdict, evidence, &story, &error);
 
@@ -349,8 +357,10 @@ int decision_tell(const struct cli *cli, const char *verdict,
 					  &summary);
 		if (advice && !story->permitted)
 			advice_replace(advice, &summary);
-		promise_qualify(cli, story, time_utc, &summary, &writers);
+		has_promise = claim_make(cli, story, &summary, &writers, &claim);
 		story->summary = vouch__summary_json(&summary);
+		if (story->summary && has_promise)
+			vouch__loss_claim_put(&claim, story->summary);
 		vouch__writers_also(&writers, time_utc, story->summary);
 		if (story->summary && writers.found)
 			vouch__writers_put(&writers, time_utc, story->summary);

@@ -203,9 +203,10 @@ static void move_introduce(void *state, FILE *plan)
 		      "site %s becomes the standby site.\n"
 		      "Clients cannot write for a few seconds, and "
 		      "must then connect to site %s.\n"
-		      "No acknowledged commit is lost: site %s first "
-		      "receives the remaining WAL.\n",
+		      "Site %s first receives the remaining WAL.\n",
 		      to, it->config->name, from, to, to);
+	impact_claim_show(&it->impact,
+			  (struct vouch_loss_claim){ .has_all_wal = 1 }, plan);
 }
 
 static enum vouch_error_code move_run(void *state)

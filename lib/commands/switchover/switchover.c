@@ -15,6 +15,7 @@
 #include "common/hooks.h"
 #include "common/json.h"
 #include "diagnosis/findings/findings.h"
+#include "diagnosis/history/history.h"
 #include "engines/engine_admin.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
@@ -431,6 +432,7 @@ void hooks_introduce(const struct vouch_config *config, FILE *plan)
 static void introduce(void *state, FILE *plan)
 {
 	const struct switchover *it = state;
+	struct vouch_loss_claim claim = { .has_all_wal = !it->is_unreached };
 
 	if (it->steps.is_part)
 		return;
@@ -440,11 +442,12 @@ static void introduce(void *state, FILE *plan)
 			"%s becomes the primary of %s. The standbys "
 			"cannot reach %s, "
 			"so %s stays stopped until then.\n"
-			"No commit is lost that a standby has acknowledged.\n"
-			"Any other WAL stays on %s, so %s then needs vouch "
+			"Unreplicated WAL stays on %s, so %s then needs vouch "
 			"rejoin.\n",
 			it->to, it->config->name, it->from, it->from, it->from,
 			it->from);
+		claim.facts = vouch__loss_facts_predict(it->config, it->epoch);
+		impact_claim_show(&it->impact, claim, plan);
 		hooks_introduce(it->config, plan);
 		return;
 	}
@@ -453,11 +456,11 @@ static void introduce(void *state, FILE *plan)
 		"%s becomes the primary of %s, and %s becomes a standby.\n"
 		"Clients cannot write for a few seconds, and connections to %s "
 		"are terminated.\n"
-		"No acknowledged commit is lost: %s first receives the "
-		"remaining WAL (now %" PRIu64 " bytes).\n"
+		"%s first receives the remaining WAL (now %" PRIu64 " bytes).\n"
 		"If that fails, %s is promoted again.\n",
 		it->to, it->config->name, it->from, it->from, it->to,
 		behind(it), it->from);
+	impact_claim_show(&it->impact, claim, plan);
 	hooks_introduce(it->config, plan);
 }
 

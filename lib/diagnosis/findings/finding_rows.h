@@ -802,8 +802,8 @@ ROW(detect_commits_await_replay, ONCE, FIRST_LINE(453, "commits-hang"),
 ROW(detect_unreached_replaceable, ONCE, FIRST_LINE(455, "commits-hang"),
     .says = { "@p is the primary, but commits @w: its standbys cannot connect "
 	      "to it.",
-	      "Check the network and pg_hba.conf on @p. @o can take over "
-	      "without data loss.",
+	      "Check the network and pg_hba.conf on @p. @o can "
+	      VOUCH_TAKES_OVER,
 	      "To switch over, run on @1:" },
     .command = "vouch switchover @1", .on = '1',
     .from = "primary: replication")

@@ -8,6 +8,7 @@
 #include "kernel/decide.h"
 #include "records/history/present_history.h"
 #include "summary/decision.h"
+#include "summary/loss_claim.h"
 #include "summary/loss_text.h"
 #include "summary/obstacle_text.h"
 
@@ -414,14 +415,14 @@ static const char *promise_of(const struct filling *filling)
 
 	for (uint32_t i = 0; i < about->count; i++) {
 		if (filling->facts->heard[about->nodes[i]] != VOUCH_YES)
-			return "@o can " VOUCH_TAKES_OVER_WHOLE;
+			return "@o can " VOUCH_TAKES_OVER;
 	}
 	if (about->count == 1)
-		return "@n is streaming, and can " VOUCH_TAKES_OVER_WHOLE;
+		return "@n is streaming, and can " VOUCH_TAKES_OVER;
 	if (about->count == 2)
 		return "@n are streaming, and either "
-		       "can " VOUCH_TAKES_OVER_WHOLE;
-	return "@n are streaming, and any of them can " VOUCH_TAKES_OVER_WHOLE;
+		       "can " VOUCH_TAKES_OVER;
+	return "@n are streaming, and any of them can " VOUCH_TAKES_OVER;
 }
 
 /* The promise replaces the first sentence only if nothing is wrong. */

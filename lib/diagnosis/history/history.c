@@ -3,6 +3,7 @@
 #include "diagnosis/history/history.h"
 
 #include "common/json.h"
+#include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/unprivileged.h"
 #include "kernel/rules.h"
 #include "records/authority/operator_records.h"
@@ -263,31 +264,6 @@ static void notes_gather(struct vouch_context *context,
 		vouch__shared_history_read(notes, list);
 }
 
-/* Only the row of the very last epoch counts. An epoch whose row is missing may
- * have run without the module. */
-enum vouch_module_status
-vouch__former_module_find(const struct vouch_promoted *rows, uint32_t count,
-			  uint64_t epoch)
-{
-	VOUCH_EACH (row, rows, count)
-		if (row->epoch + 1 == epoch)
-			return row->module;
-	return VOUCH_MODULE_UNKNOWN;
-}
-
-enum vouch_module_status
-vouch__former_module_read(const struct vouch_config *config, uint64_t epoch)
-{
-	struct vouch_promoted rows[VOUCH_GRANTS_MAX];
-	uint32_t count = VOUCH_GRANTS_MAX;
-
-	if (vouch__pg_promotions_observe(config, vouch__deadline_in(SERVER_MS),
-					 rows, &count,
-					 VOUCH_IGNORED) != VOUCH_OK)
-		return VOUCH_MODULE_UNKNOWN;
-	return vouch__former_module_find(rows, count, epoch);
-}
-
 /* Collects the promotions that the WAL records. */
 static void log_gather(struct vouch_context *context,
 		       struct vouch_happenings *list)
@@ -304,8 +280,7 @@ static void log_gather(struct vouch_context *context,
 		vouch__happening_begin(&happening);
 		happening.end = VOUCH_END_SUCCEEDED;
 		happening.epoch = promoted[i].epoch;
-		happening.former_module = vouch__former_module_find(
-			promoted, count, happening.epoch);
+		happening.facts = promoted[i].promotion;
 		memcpy(happening.node, promoted[i].holder, VOUCH_NAME_SIZE);
 		memcpy(happening.request, promoted[i].request_id,
 		       VOUCH_NAME_SIZE);
@@ -460,6 +435,42 @@ enum vouch_error_code vouch__history_gather(struct vouch_call *call,
 		filter_apply(filter, list);
 	}
 	return code;
+}
+
+struct vouch_loss_facts vouch__loss_facts_recall(struct vouch_call *call,
+						 uint64_t epoch)
+{
+	const struct history_filter all = { .limit = HISTORY_LIMIT };
+	struct vouch_happenings list = { 0 };
+	struct vouch_loss_facts facts = { 0 };
+
+	if (vouch__history_gather(call, &all, &list, VOUCH_IGNORED) == VOUCH_OK)
+		VOUCH_EACH (one, list.items, list.count)
+			if (one->epoch == epoch &&
+			    one->end == VOUCH_END_SUCCEEDED)
+				facts = one->facts;
+	vouch__happenings_release(&list);
+	return facts;
+}
+
+struct vouch_loss_facts
+vouch__loss_facts_predict(const struct vouch_config *config, uint64_t epoch)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(SERVER_MS);
+	struct vouch_loss_facts facts = { 0 };
+	struct vouch_promoted newest;
+	uint32_t count = 1;
+
+	if (vouch__pg_promotions_observe(config, deadline, &newest, &count,
+					 VOUCH_IGNORED) != VOUCH_OK ||
+	    count == 0 || newest.epoch != epoch)
+		return facts;
+	facts = newest.succession;
+	/* If the row shows nothing, the files may be outdated too. */
+	if (facts.module != VOUCH_MODULE_UNKNOWN)
+		facts.empties_unlogged =
+			vouch__pg_unlogged_exist(config, SIZE_MAX, deadline);
+	return facts;
 }
 
 uint32_t vouch__history_steps_select(struct vouch_happenings *list,

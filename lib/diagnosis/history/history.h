@@ -67,13 +67,12 @@ vouch__history_gather(struct vouch_call *call, const struct history_filter *filt
 uint32_t vouch__history_steps_select(struct vouch_happenings *list,
 				     const char *request, int with_later);
 
-/* Returns the state of the server module on the primary that the promotion to
- * `epoch` replaced: from these rows, or from those of this node's server. */
-struct vouch_promoted;
-enum vouch_module_status
-vouch__former_module_find(const struct vouch_promoted *rows, uint32_t count,
-			  uint64_t epoch);
-enum vouch_module_status
-vouch__former_module_read(const struct vouch_config *config, uint64_t epoch);
+/* Returns the recorded facts of the promotion that began that epoch. */
+struct vouch_loss_facts vouch__loss_facts_recall(struct vouch_call *call,
+						 uint64_t epoch);
+/* Returns the facts of a promotion that would replace the primary of that epoch
+ * now, as far as this node's server shows them. */
+struct vouch_loss_facts
+vouch__loss_facts_predict(const struct vouch_config *config, uint64_t epoch);
 
 #endif

@@ -29,6 +29,7 @@ static const struct vouch_engine postgresql = {
 	.backlog_is_due = vouch__pg_backlog_is_due,
 	.placeholders_archive = vouch__pg_placeholders_archive,
 	.stop_prepare = vouch__pg_stop_prepare,
+	.loss_facts_complete = vouch__pg_loss_facts_complete,
 	.writers_observe = vouch__pg_writers_observe,
 	.follow_soon = vouch__pg_follow_soon,
 	.follows = vouch__pg_follows,

@@ -19,6 +19,10 @@ const char *vouch__end_name(enum vouch_happening_end end)
 
 static const struct vouch_names vouch__names_end = { VOUCH_END_COUNT, ends };
 
+static const char *const modules[] = { "unknown", "off", "degraded", "active" };
+static const struct vouch_names vouch__names_module = { VOUCH_COUNT(modules),
+							modules };
+
 /* An event as it is stored. Its texts for people may have any length there. */
 struct stored {
 	struct vouch_happening is;
@@ -30,6 +34,10 @@ struct stored {
 #define ROW(member, key, kind)                                                 \
 	VOUCH_FIELD_MAY(stored, member, key, kind,                             \
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL)
+#define FACT(member, key, table)                                               \
+	{ VOUCH_ROW(stored, is.facts.member, key, ENUM),                       \
+	  .names = &vouch__names_##table,                                      \
+	  .may = VOUCH_MAY_LACK | VOUCH_MAY_FAIL }
 /* What is added to an outcome's record, which has the other rows anyway. */
 #define MORE_ROWS                                                              \
 	ROW(is.after, "after", U64),                                           \
@@ -51,6 +59,10 @@ static VOUCH_TABLE(shape, stored,
 	ROW(is.asked_by, "operator", NAME),
 	ROW(is.is_switchover, "switchover", BOOL),
 	ROW(is.step, "step", NAME),
+	FACT(module, "server_module", module),
+	FACT(is_guarded, "guard", answer),
+	FACT(has_asynchronous_commits, "asynchronous_commits", answer),
+	FACT(empties_unlogged, "emptied_unlogged", answer),
 	MORE_ROWS,
 	/* These two are only read, from an outcome's record. */
 	ROW(time, "time", NAME),
@@ -211,6 +223,30 @@ static int time_learn(struct vouch_happening *into,
 	return 1;
 }
 
+/* Each of these answers is an exception if any source says yes. */
+static int answer_learn(enum vouch_answer *into, enum vouch_answer from)
+{
+	if (from == VOUCH_UNKNOWN || from == *into || *into == VOUCH_YES)
+		return 0;
+	*into = from;
+	return 1;
+}
+
+static int facts_learn(struct vouch_loss_facts *into,
+		       const struct vouch_loss_facts *from)
+{
+	const int learns_module = into->module == VOUCH_MODULE_UNKNOWN &&
+				  from->module != VOUCH_MODULE_UNKNOWN;
+
+	if (learns_module)
+		into->module = from->module;
+	return learns_module |
+	       answer_learn(&into->is_guarded, from->is_guarded) |
+	       answer_learn(&into->has_asynchronous_commits,
+			    from->has_asynchronous_commits) |
+	       answer_learn(&into->empties_unlogged, from->empties_unlogged);
+}
+
 int vouch__happening_learn(struct vouch_happening *into,
 			   const struct vouch_happening *from)
 {
@@ -231,8 +267,7 @@ int vouch__happening_learn(struct vouch_happening *into,
 		learned = 1;
 		into->after = from->after;
 	}
-	if (into->former_module == VOUCH_MODULE_UNKNOWN)
-		into->former_module = from->former_module;
+	learned |= facts_learn(&into->facts, &from->facts);
 	/* The longer one goes on to the first commit that was acknowledged. */
 	if (from->pause_ms > into->pause_ms) {
 		learned = 1;

@@ -9,7 +9,7 @@
 
 #include "cluster/cluster.h"
 #include "common/operator_decisions.h"
-#include "engines/module_state.h"
+#include "engines/loss_facts.h"
 #include "kernel/facts/facts.h"
 #include "storage/journal.h"
 
@@ -72,12 +72,11 @@ struct vouch_happening {
 	/* The upper and the lower bound of the outage, or VOUCH_PAUSE_UNKNOWN.
 	 * If only pause_ms is known, it is a lower bound. */
 	int64_t pause_ms, pause_least_ms;
-	enum vouch_answer is_whole; /* YES: nothing acknowledged is missing */
+	enum vouch_answer is_whole; /* YES: coverage was proven */
 	int is_disowned;	    /* its server ran without its contract */
 	uint32_t rule;		    /* that refused it */
 	const struct vouch_loss *loss; /* of VOUCH_END_LOSS */
-	/* This comes from the previous epoch's row, and is never stored. */
-	enum vouch_module_status former_module;
+	struct vouch_loss_facts facts;
 };
 
 void vouch__happening_begin(struct vouch_happening *happening);

@@ -275,6 +275,40 @@ int vouch__pg_holding_fill(const struct vouch_config *config, size_t *count)
 	return failure;
 }
 
+/* Returns EEXIST for an init fork. */
+static int database_search(struct walk *walk, int database)
+{
+	VOUCH_OWNED_DIRECTORY(list) =
+		vouch__directory_of(openat(database, ".", DIRECTORY));
+	const struct dirent *entry;
+
+	if (!list)
+		return errno;
+	if (vouch__deadline_left_ms(walk->deadline) == 0)
+		return ETIMEDOUT;
+	for (errno = 0; (entry = readdir(list)); walk->count--) {
+		if (is_init_fork(entry))
+			return EEXIST;
+		if (walk->count == 0)
+			return E2BIG;
+	}
+	return errno;
+}
+
+enum vouch_answer vouch__pg_unlogged_exist(const struct vouch_config *config,
+					   size_t files,
+					   struct vouch_deadline deadline)
+{
+	struct walk walk = { .visit = database_search,
+			     .deadline = deadline,
+			     .count = files };
+	const int failure = databases_visit(config, &walk);
+
+	return failure == 0 ? VOUCH_NO
+	       : failure == EEXIST ? VOUCH_YES
+				   : VOUCH_UNKNOWN;
+}
+
 int vouch__pg_holding_link_back(const struct vouch_config *config)
 {
 	struct walk walk = { .visit = database_link_back };

@@ -28,6 +28,7 @@
 #define HIDING HOME "/hiding"
 #define HIDDEN HOME "/hidden"
 #define SCRIPT HOME "/restore"
+#define KEPT "base/pgsql_tmp.kept" /* names the history file of that promotion */
 #define CONTROL "global/pg_control"
 
 enum {
@@ -98,6 +99,7 @@ static const char script[] =
 	"done\n"
 	"echo 'vouch: restored the unlogged relations of the clean shutdown' "
 	">&2\n"
+	"echo \"$history\" >" KEPT "\n"
 	"rm -r " HOME "\n"
 	"exit 0\n";
 
@@ -409,6 +411,20 @@ static int init_forks_hide(const struct vouch_config *config)
 int vouch__pg_unlogged_is_held(const struct vouch_config *config)
 {
 	return vouch__pg_file_exists(config, SAVED);
+}
+
+int vouch__pg_unlogged_were_kept(const struct vouch_config *config,
+				 uint32_t timeline)
+{
+	char wanted[32], found[64], path[PATH_ROOM];
+
+	if (vouch__pg_text_read(config, KEPT, found, sizeof(found),
+				VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	/* A file that stays matches no later timeline. */
+	(void)unlink(PATH_OF(config, KEPT, path));
+	VOUCH_PRINT(wanted, "pg_wal/%08X.history", timeline);
+	return vouch__starts_with(found, wanted);
 }
 
 void vouch__pg_unlogged_prepare(const struct vouch_config *config,

@@ -18,6 +18,7 @@
 #define VOUCH_ENGINES_POSTGRESQL_DATADIR_UNLOGGED_H
 
 #include "common/config.h"
+#include "kernel/facts/facts.h"
 
 /* Backup tools, pg_rewind and pg_checksums skip names with this prefix, and the
  * server removes only directories that are called exactly pgsql_tmp. */
@@ -38,6 +39,14 @@ char *vouch__pg_unlogged_command(const struct vouch_config *config,
 char *vouch__pg_end_command(const struct vouch_config *config);
 
 int vouch__pg_unlogged_is_held(const struct vouch_config *config);
+/* Returns true, once, if the promotion to that timeline restored the files. */
+int vouch__pg_unlogged_were_kept(const struct vouch_config *config,
+				 uint32_t timeline);
+/* Looks for an init fork, which a standby has too. The answer is unknown after
+ * an error, at the deadline, or after so many directory entries. */
+enum vouch_answer vouch__pg_unlogged_exist(const struct vouch_config *config,
+					   size_t files,
+					   struct vouch_deadline deadline);
 
 /* Call this before the promotion of a standby that runs with that command, and
  * has replayed up to `replayed`. Without it, or if it does not finish by the

@@ -6,6 +6,7 @@
 
 #include "common/config.h"
 #include "engines/engine.h"
+#include "engines/loss_facts.h"
 #include "engines/postgresql/replication/replication.h"
 
 /* One promotion as the database records it, for people. The time is by the
@@ -15,9 +16,9 @@ struct vouch_promoted {
 	char holder[VOUCH_NAME_SIZE];
 	char request_id[VOUCH_NAME_SIZE];
 	char at[VOUCH_NAME_SIZE];
-	/* This is UNKNOWN if the epoch's row does not mention the module. */
-	enum vouch_module_status module;
-	int forces_synchronous_commit;
+	/* The facts of the promotion that began the epoch, and of one that
+	 * would end it. No row knows the latter's unlogged tables. */
+	struct vouch_loss_facts promotion, succession;
 };
 
 VOUCH_PG_IMPLEMENTS(pins_observe) vouch__pg_pins_observe;

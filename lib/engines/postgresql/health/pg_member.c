@@ -27,18 +27,54 @@ static uint64_t number_ask(const struct vouch_config *config,
 	return number;
 }
 
+enum { MODULE = 4, GUARDED, ASYNCHRONOUS, EMPTIED, IS_CURRENT };
+
+/* A null module means "off" only in a row that has the other facts. */
+static struct vouch_loss_facts primary_facts(const PGresult *result, int row)
+{
+	const char *module = PQgetvalue(result, row, MODULE);
+	struct vouch_loss_facts facts = {
+		.is_guarded = vouch__pg_value_answer(result, row, GUARDED),
+		.has_asynchronous_commits =
+			vouch__pg_value_answer(result, row, ASYNCHRONOUS),
+	};
+
+	if (vouch__starts_with(module, VOUCH_PG_EPOCH_ACTIVE))
+		facts.module = VOUCH_MODULE_ACTIVE;
+	else if (strcmp(module, VOUCH_PG_EPOCH_DEGRADED) == 0)
+		facts.module = VOUCH_MODULE_DEGRADED;
+	else if (module[0] == '\0' && facts.is_guarded != VOUCH_UNKNOWN)
+		facts.module = VOUCH_MODULE_OFF;
+	if (strcmp(module, VOUCH_PG_EPOCH_FORCING) == 0)
+		facts.has_asynchronous_commits = VOUCH_NO;
+	return facts;
+}
+
+/* Only the row of the very last epoch counts. An epoch whose row is missing may
+ * have run without the module. */
+static struct vouch_loss_facts promotion_facts(const PGresult *result, int row)
+{
+	struct vouch_loss_facts facts = { 0 };
+	uint64_t epoch, before;
+
+	if (row + 1 < PQntuples(result) &&
+	    vouch__pg_value_u64(result, row, 0, &epoch) &&
+	    vouch__pg_value_u64(result, row + 1, 0, &before) &&
+	    before + 1 == epoch)
+		facts = primary_facts(result, row + 1);
+	facts.empties_unlogged = vouch__pg_value_answer(result, row, EMPTIED);
+	return facts;
+}
+
 static int row_read(const PGresult *result, int row,
 		    struct vouch_promoted *promoted)
 {
-	const char *module = PQgetvalue(result, row, 4);
-
-	promoted->module = vouch__starts_with(module, VOUCH_PG_EPOCH_ACTIVE)
-				   ? VOUCH_MODULE_ACTIVE
-			   : strcmp(module, VOUCH_PG_EPOCH_DEGRADED) == 0
-				   ? VOUCH_MODULE_DEGRADED
-				   : VOUCH_MODULE_UNKNOWN;
-	promoted->forces_synchronous_commit =
-		strcmp(module, VOUCH_PG_EPOCH_FORCING) == 0;
+	promoted->promotion = promotion_facts(result, row);
+	/* A delayed or paused standby has the row of an earlier time. */
+	promoted->succession =
+		vouch__pg_value_answer(result, row, IS_CURRENT) == VOUCH_YES
+			? primary_facts(result, row)
+			: (struct vouch_loss_facts){ 0 };
 	return vouch__pg_value_u64(result, row, 0, &promoted->epoch) &&
 	       vouch__pg_value_text(result, row, 1, promoted->holder,
 				    sizeof(promoted->holder)) &&
@@ -74,9 +110,15 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 		"SELECT epoch, holder, request_id,"
 		" to_char(at AT TIME ZONE 'UTC',"
 		" 'YYYY-MM-DD\"T\"HH24:MI:SS\"Z\"'),"
-		/* The column exists only if an epoch has needed it. */
-		" to_json(e)->>'server_module'"
-		" FROM vouch.epoch e ORDER BY epoch DESC LIMIT 32",
+		/* An earlier release's table lacks these columns. */
+		" j->>'server_module', (j->>'guarded')::boolean,"
+		" (j->>'asynchronous_commits')::boolean,"
+		" (j->>'emptied_unlogged')::boolean,"
+		" CASE WHEN pg_is_in_recovery()"
+		" THEN current_setting('recovery_min_apply_delay') = '0'"
+		" AND NOT pg_is_wal_replay_paused() ELSE true END"
+		" FROM vouch.epoch e, to_json(e) j"
+		" ORDER BY epoch DESC LIMIT 33",
 		deadline, &result, error));
 	for (int row = 0; row < PQntuples(result) && *count < room; row++)
 		*count += row_read(result, row, &promoted[*count]) != 0;

@@ -16,6 +16,8 @@
  * explains why a start has left the module out. */
 #define VOUCH_PG_NAME_SUFFIX "vouch.name_suffix"
 #define VOUCH_PG_LOAD_ERROR "vouch.load_error"
+/* Only a server that the guard starts has this setting. */
+#define VOUCH_PG_GUARD "vouch.guard"
 /* PostgreSQL and the dynamic linker name this file if they cannot load it. */
 #define VOUCH_PG_MODULE_FILE "vouch.so"
 /* This setting is on the command line exactly if the module is. */
@@ -80,6 +82,10 @@ struct vouch_pg_module {
 /* Pure. A null column is an empty text. An invalid report leaves UNKNOWN. */
 void vouch__pg_module_parse(const char *report, const char *load_error,
 			    struct vouch_pg_module *module);
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_module_query(PGconn *connection, struct vouch_deadline deadline,
+		       struct vouch_pg_module *module,
+		       struct vouch_error *error);
 /* `member` NULL is the local server. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_module_read(
 	const struct vouch_config *config, const struct vouch_member *member,
@@ -95,9 +101,5 @@ VOUCH_PG_IMPLEMENTS(reads_release) vouch__pg_reads_release;
 /* Returns a transaction ID below which this primary hides no commit, or 0. */
 uint64_t vouch__pg_visible_xid(const struct vouch_config *config,
 			       struct vouch_deadline deadline);
-/* Adds the module's status to the row of that epoch. After a failure the row
- * claims nothing, and the connection may be in a failed transaction. */
-void vouch__pg_module_record(PGconn *connection, uint64_t epoch,
-			     struct vouch_deadline deadline);
 
 #endif

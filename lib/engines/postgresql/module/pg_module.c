@@ -2,7 +2,6 @@
 /* This file reads the state of a running server's module, and sends requests
  * to it. */
 #include "common/json.h"
-#include "common/log_line.h"
 #include "common/shape.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/module/module.h"
@@ -49,10 +48,10 @@ void vouch__pg_module_parse(const char *report, const char *load_error,
 	}
 }
 
-static enum vouch_error_code state_query(PGconn *connection,
-					 struct vouch_deadline deadline,
-					 struct vouch_pg_module *module,
-					 struct vouch_error *error)
+enum vouch_error_code vouch__pg_module_query(PGconn *connection,
+					     struct vouch_deadline deadline,
+					     struct vouch_pg_module *module,
+					     struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
 
@@ -82,7 +81,7 @@ enum vouch_error_code vouch__pg_module_read(const struct vouch_config *config,
 						  config->probe_timeout_ms);
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
 				       error));
-	return state_query(connection, deadline, module, error);
+	return vouch__pg_module_query(connection, deadline, module, error);
 }
 
 enum vouch_error_code vouch__pg_module_observe(
@@ -107,7 +106,7 @@ static enum vouch_error_code active_connect(const struct vouch_config *config,
 {
 	VOUCH_TRY(
 		vouch__pg_ask_local(config, deadline, connection, NULL, error));
-	VOUCH_TRY(state_query(*connection, deadline, module, error));
+	VOUCH_TRY(vouch__pg_module_query(*connection, deadline, module, error));
 	if (module->state.status == VOUCH_MODULE_ACTIVE)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_STATE,
@@ -180,59 +179,10 @@ uint64_t vouch__pg_visible_xid(const struct vouch_config *config,
 	    vouch__pg_select(connection, sql, deadline, &result,
 			     VOUCH_IGNORED) != VOUCH_OK ||
 	    !vouch__pg_value_u64(result, 0, 0, &xid) ||
-	    state_query(connection, deadline, module, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
+	    vouch__pg_module_query(connection, deadline, module,
+				   VOUCH_IGNORED) != VOUCH_OK ||
 	    module->state.status != VOUCH_MODULE_ACTIVE ||
 	    module->state.holds_reads)
 		return 0;
 	return xid;
-}
-
-/* Earlier releases ignore an additional column. Adding it locks the table on
- * the standbys too, so that is done only once. */
-static enum vouch_error_code status_write(PGconn *connection, uint64_t epoch,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *error)
-{
-	static const char has_column[] =
-		"SELECT EXISTS (SELECT FROM pg_attribute WHERE attname ="
-		" 'server_module' AND attrelid = 'vouch.epoch'::regclass)";
-	VOUCH_LOCAL(struct vouch_pg_module, module);
-	const struct vouch_module_state *state = &module->state;
-	char sql[VOUCH_TEXT_SIZE];
-
-	VOUCH_TRY(state_query(connection, deadline, module, error));
-	if (state->status == VOUCH_MODULE_OFF)
-		return VOUCH_OK;
-	VOUCH_TRY(vouch__pg_command(
-		connection, "BEGIN; SET LOCAL synchronous_commit = local",
-		deadline, error));
-	VOUCH_TRY(vouch__pg_tables_check(connection, deadline, error));
-	if (vouch__pg_select_answer(connection, has_column, deadline, error) ==
-	    VOUCH_NO)
-		VOUCH_TRY(vouch__pg_ddl(
-			connection,
-			"ALTER TABLE vouch.epoch ADD server_module text",
-			deadline, NULL, error));
-	VOUCH_TRY(VOUCH_BUILD(
-		sql, error,
-		"UPDATE vouch.epoch SET server_module = '%s'"
-		" WHERE epoch = %" PRIu64 "; COMMIT",
-		state->status != VOUCH_MODULE_ACTIVE ? VOUCH_PG_EPOCH_DEGRADED
-		: state->forces_synchronous_commit   ? VOUCH_PG_EPOCH_FORCING
-						     : VOUCH_PG_EPOCH_ACTIVE,
-		epoch));
-	return vouch__pg_command(connection, sql, deadline, error);
-}
-
-void vouch__pg_module_record(PGconn *connection, uint64_t epoch,
-			     struct vouch_deadline deadline)
-{
-	struct vouch_error error = { 0 };
-
-	if (status_write(connection, epoch, deadline, &error) != VOUCH_OK)
-		vouch__log(LOG_WARNING,
-			   "could not record whether epoch %" PRIu64 " has the "
-			   "server module: %s",
-			   epoch, error.text);
 }

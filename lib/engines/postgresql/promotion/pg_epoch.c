@@ -639,7 +639,7 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	if (why == VOUCH_EPOCH_PROMOTED && epoch->timeline % DELETE_EVERY == 0)
 		old_rows_delete(connection, deadline);
 	catalogs_grant(config, connection, deadline);
-	vouch__pg_module_record(connection, epoch->epoch, deadline);
+	vouch__pg_loss_facts_record(config, connection, epoch, why, deadline);
 	return VOUCH_OK;
 }
 

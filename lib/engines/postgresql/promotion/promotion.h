@@ -47,6 +47,14 @@ int vouch__pg_lower(const struct vouch_config *config,
 		    struct vouch_deadline deadline);
 
 VOUCH_PG_IMPLEMENTS(epoch_write) vouch__pg_epoch_write;
+/* Adds the facts of engines/loss_facts.h to the epoch's row. After a failure
+ * the row shows nothing, and the connection may be in a failed transaction. */
+void vouch__pg_loss_facts_record(const struct vouch_config *config,
+				 PGconn *connection,
+				 const struct vouch_epoch *epoch,
+				 enum vouch_epoch_why why,
+				 struct vouch_deadline deadline);
+VOUCH_PG_IMPLEMENTS(loss_facts_complete) vouch__pg_loss_facts_complete;
 
 /*
  * The members' role reads some system catalogs when it queries a server.
