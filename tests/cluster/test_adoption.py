@@ -180,5 +180,19 @@ def follow(report, it):
     report.check("adoption: nothing is lost by that failover", done.returncode == 0, done.stdout + done.stderr)
 
 
+def two_standbys(report):
+    """No parameter names k, and the server waits for more standbys than the default."""
+    with lab("ak", "--frugal", "--manual-replication", "--sync-k", "2") as it:
+        for node in NODES:
+            it.on(node, "sed", "-i", "/^k=/d", "/etc/vouch/pgsql.conf")
+        it.on("n1", "vouch", "adopt")
+        default = Lab(it.name)
+        default.options["sync_k"] = 1
+        pacemaker.load_database_resource(default)
+        it.wait_for("all are started by their agents and admitted", lambda: adopted(it), 180)
+        names = [it.sql(node, "show synchronous_standby_names") for node in NODES]
+        report.check("adoption: every member takes ANY 2 over", all(one.startswith("ANY 2 (") for one in names), names)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"adoption": adoption}))
+    sys.exit(main({"adoption": adoption, "two-standbys": two_standbys}))

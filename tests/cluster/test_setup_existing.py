@@ -14,7 +14,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import CLEAN_ENV, ETC, MAJOR, PGDATA, fed, fresh_lab, set_up  # noqa: E402
+from fresh import CLEAN_ENV, ETC, MAJOR, PGDATA, fed, fresh_lab, set_up, survives  # noqa: E402
 from labtest import PG_BIN, STAGE, main  # noqa: E402
 
 OTHER = "/var/lib/postgresql/other"
@@ -120,7 +120,12 @@ def clients_prepare(it):
 
 
 def named(it, report):
-    said = plan(it)[1]
+    done = fed(it, "n1", "setup", "--yes")
+    report.check("FIRST 2 is not lowered for two members", done.returncode == 1 and "k=1" in done.stderr, done.stderr)
+    done = fed(it, "n1", "setup", "--yes", "k=1")
+    report.check("--yes does not give up a synchronous client", done.returncode == 1 and "synchronous-clients" in done.stderr and
+                 shell(it, "ls /etc/vouch") == "", done.stderr)
+    said = plan(it, "k=1")[1]
     print("".join("# %s\n" % line for line in said.splitlines()), end="")
     for wanted in ("wait for barman_receive_wal", "wait for far, away", "cluster_name changes from '%s/main'" % MAJOR, "PGPASSWORD",
                    "slot debezium will not survive", "pg_drop_replication_slot('n2')", "postgresql.base.conf", "recovery_end_command",
@@ -129,8 +134,8 @@ def named(it, report):
     report.check("the plan has no secret and no member", "hidden" not in said and "wait for N2" not in said, said)
     report.check("the plan announces no change of a kept setting", all(
         said.count(name) == said.count(name + " keeps your value") for name in ("max_slot_wal_keep_size", "wal_receiver_timeout")), said)
-    said = plan(it, "slot_keep=32MB")[1]
-    report.check("a small slot_keep destroys no slot", "destroys data" not in said, said)
+    said = plan(it, "k=1", "slot_keep=32MB")[1]
+    report.check("a small slot_keep destroys no slot", "debezium" not in said.partition("destroys data")[2], said)
 
 
 def kept(it, report):
@@ -156,7 +161,7 @@ def in_use(report):
         local(it, "select pg_create_physical_replication_slot('n2', true)")
         clients_prepare(it)
         named(it, report)
-        done = fed(it, "n1", "setup", "--yes", "--output-as=json")
+        done = fed(it, "n1", "setup", "--yes", "k=1", "--discard=synchronous-clients", "--output-as=json")
         if not report.check("setup ends although commits block", done.returncode == 0, done.stderr[-1500:]):
             return
         answer = json.loads(done.stdout)
@@ -231,5 +236,20 @@ def supervised(report):
                 report.check("adopt names what the next start changes", done.returncode == 0 and "from 'shop'" in done.stderr, done.stderr)
 
 
+def stricter(report):
+    """The administrator has chosen more synchronous standbys, and fewer networks, than vouch's defaults."""
+    with fresh_lab("setupk", "--frugal") as it:
+        it.put("n1", ETC + "/conf.d/own.conf", b"listen_addresses = 'localhost, 10.86.0.11'\nsynchronous_standby_names = 'ANY 2 (*)'\n")
+        shell(it, "pg_ctlcluster %s main restart" % MAJOR)
+        done = fed(it, "n1", "setup", "--yes")
+        report.check("--yes opens no further network", done.returncode == 1 and "--discard=settings" in done.stderr and
+                     shell(it, "ls /etc/vouch") == "", done.stderr)
+        report.check("the plan keeps two standbys", "to 'ANY 2 (" in done.stderr, done.stderr)
+        shell(it, "pg_ctlcluster %s main stop" % MAJOR)
+        set_up(it, "--discard=settings")
+        names = it.sql("n1", "show synchronous_standby_names")
+        report.check("ANY 2 of a stopped server is taken over", survives(it) and names.startswith('ANY 2 ("n2/'), names)
+
+
 if __name__ == "__main__":
-    sys.exit(main({"in-use": in_use, "cdc-slot": cdc_slot, "stopped": stopped, "supervised": supervised}))
+    sys.exit(main({"in-use": in_use, "cdc-slot": cdc_slot, "stopped": stopped, "stricter": stricter, "supervised": supervised}))

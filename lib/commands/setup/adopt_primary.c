@@ -6,6 +6,7 @@
 
 #include "authority/begin_history.h"
 #include "commands/members.h"
+#include "commands/steps.h"
 #include "common/config.h"
 #include "engines/postgresql/unprivileged.h"
 #include "storage/state_file.h"
@@ -69,6 +70,37 @@ enum vouch_error_code publications_check(const struct vouch_config *config,
 				    : "");
 }
 
+static int has_own_k(const struct vouch_call *call)
+{
+	VOUCH_LOCAL(struct vouch_parameter_list, list);
+	VOUCH_OWNED_TEXT(text) =
+		vouch__saved_text_read(call->config_used, VOUCH_IGNORED);
+
+	return call->config.k != (int)call->config.member_count / 2 ||
+	       (text &&
+		vouch__parameters_parse(list, text, VOUCH_IGNORED) ==
+			VOUCH_OK &&
+		vouch__parameter_get(list, "k"));
+}
+
+/* The other members take the contract from the grant in the CIB. */
+static enum vouch_error_code k_choose(struct adoption *adoption)
+{
+	struct vouch_config *config = &adoption->call->config;
+	int k;
+
+	VOUCH_TRY(k_inherit(config, &k, &adoption->error));
+	if (k > config->k && !adoption->context.cluster)
+		return VOUCH_FAIL(
+			adoption, STATE,
+			"synchronous_standby_names makes each commit wait for "
+			"%d standbys, but the default of k is %d. To keep that "
+			"setting, add the line k=%d to %.200s on every node",
+			k, config->k, k, adoption->call->config_used);
+	config->k = k;
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code adopt(struct adoption *adoption)
 {
 	const struct vouch_config *config = &adoption->call->config;
@@ -83,6 +115,8 @@ static enum vouch_error_code adopt(struct adoption *adoption)
 		VOUCH_TRY(vouch__pg_module_require(config, error));
 	VOUCH_TRY(vouch__managers_check(config, error));
 	VOUCH_TRY(publications_check(config, 1, adoption->deadline, error));
+	if (!adoption->is_planned && !has_own_k(adoption->call))
+		VOUCH_TRY(k_choose(adoption));
 	if (!adoption->is_planned)
 		VOUCH_TRY(overrides_confirm(adoption));
 	code = vouch__adopt(&adoption->context, adoption->deadline,

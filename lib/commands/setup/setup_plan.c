@@ -162,6 +162,23 @@ static void changing(struct setup_run *it, const struct vouch_step *step)
 			    it->config->node);
 }
 
+/* Only a running server reports how many standbys its commits wait for. */
+static enum vouch_error_code k_choose(struct setup_run *it)
+{
+	char text[16];
+	int k;
+
+	if (it->epoch != 0 || it->source.port || !it->seen.answers ||
+	    it->seen.is_standby || vouch__parameter_get(&it->parameters, "k"))
+		return VOUCH_OK;
+	VOUCH_TRY(k_inherit(it->config, &k, &it->error));
+	if (k == it->config->k)
+		return VOUCH_OK;
+	VOUCH_PRINT(text, "%d", k);
+	VOUCH_TRY(vouch__parameter_put(&it->parameters, "k", text, &it->error));
+	return setup_configure(it);
+}
+
 enum vouch_error_code setup_plan_run(struct setup_run *it,
 				     const struct vouch_step *steps)
 {
@@ -176,6 +193,7 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 		.verify = setup_impact_verify,
 	};
 
+	VOUCH_TRY(k_choose(it));
 	VOUCH_TRY(vouch__steps_run(&it->steps, &procedure, it));
 	return it->has_begun_steps ? setup_cluster_inspect(it) : VOUCH_OK;
 }
@@ -183,6 +201,7 @@ enum vouch_error_code setup_plan_run(struct setup_run *it,
 enum vouch_error_code setup_plan_complete(struct setup_run *it)
 {
 	VOUCH_TRY(refresh(it));
+	VOUCH_TRY(k_choose(it));
 	VOUCH_TRY(setup_impact_begin(it));
 	if (it->call->plan)
 		impact_show(&it->impact, it->call->plan);
