@@ -620,6 +620,7 @@ static enum vouch_error_code attempts_query(struct vouch_context *context,
 	else
 		members_query(context, deadline, VOUCH_PROBE_BRIEFLY, snapshot);
 	primary_query(deadline, snapshot);
+	modules_observe(context->engine, deadline, snapshot);
 	snapshot_commits_check(context->engine, deadline, snapshot);
 	if (snapshot->records_error.code == VOUCH_OK)
 		sites_query(context, deadline, snapshot);

@@ -326,6 +326,12 @@ static void reason_fix(struct vouch_refused *refused)
 				    sizeof(text));
 		vouch__summary_type(refused->summary, "", "%s", text);
 	}
+	/* Under Pacemaker, the promotion itself restarts that server. */
+	if (refused->lead->reason == VOUCH_R_MODULE_MISSING)
+		vouch__refused_again(refused,
+				     vouch__managed(refused->evidence)
+					     ? ""
+					     : "vouch stop && vouch start");
 	if (row->fix)
 		return;
 	vouch__summary_say(

@@ -294,7 +294,7 @@ ROW(READY_TEXT_ORDER, STAY, 0, "@n has a different collation version than the la
     "@n has a different collation version", ADVICE(COLLATION))
 ROW(MODULE_MISSING, STAY, 0, "PostgreSQL on @n runs without the server module, so it could confirm a commit that no standby has.",
     "@n runs without the server module",
-    "Fix the cause that 'vouch doctor' shows. Then, to restart PostgreSQL and repeat the promotion, run on @c:", AGAIN, ADVICE(NO_LOSS))
+    "Fix the cause that 'vouch doctor' shows. Then, to restart PostgreSQL and repeat the promotion, run on @c:", ADVICE(NO_LOSS))
 #undef MAY_WRITE
 #undef AGAIN
 /* clang-format on */

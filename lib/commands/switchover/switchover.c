@@ -315,6 +315,8 @@ static enum vouch_error_code cluster_check(struct switchover *it)
 	VOUCH_TRY(witnesses_check(it));
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->deadline,
 				   it->to, &it->error));
+	VOUCH_TRY(module_check(&it->context, it->deadline, it->to, 0,
+			       &it->error));
 	/* The simulation would only show an earlier veto, which may still end.
 	 */
 	return is_eligible(&node) ? simulate(it) : VOUCH_OK;
