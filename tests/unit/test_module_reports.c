@@ -209,10 +209,8 @@ static void an_unprotected_consumer_is_reported(void **state)
 	VOUCH_COPY(primary->logical_slots, "plain");
 	assert_int_equal(doctor_outcome(advice), DOCTOR_WELL);
 
-	/* An earlier module ignores the parameter. */
+	/* After an upgrade, the default needs only a restart. */
 	config.holds_consumers = 1;
-	assert_int_equal(doctor_outcome(advice), DOCTOR_WELL);
-	cluster.modules[N1].holds_consumers = 1;
 	assert_int_equal(doctor_outcome(advice), -1);
 	assert_true(status_has("restart to apply logical_consumers=wait"));
 }
@@ -230,7 +228,7 @@ static void a_stalled_consumer_is_reported(void **state)
 			 DOCTOR_WELL);
 
 	primary->stalling_slots[0] = '\0';
-	cluster.modules[N1].holds_consumers = 1;
+	config.holds_consumers = cluster.modules[N1].holds_consumers = 1;
 	cluster.evidence.nodes[N1].probe = cluster.probes[N1];
 	cluster.evidence.grant_count = 1;
 	cluster.evidence.grants[0] = (struct vouch_grant){ .epoch = 1,

@@ -219,14 +219,16 @@ int detect_logical_consumers(struct detection *it)
 			"\"ALTER SYSTEM SET synchronized_standby_slots = ''\" "
 			"-c \"SELECT pg_reload_conf()\"");
 	}
-	if (!primary_module(it->snapshot)->holds_consumers) {
+	/* Other findings report a module that is off, or awaits a restart. */
+	if (!it->snapshot->config->holds_consumers) {
 		parameter_advise(it->snapshot, "logical_consumers", "wait",
 				 advice);
-		say(it, "logical consumers are unprotected: a failover can "
-			"lose rows that they have received, or stall them");
-		fix(it, "Once every node runs this release and its module, %s",
-		    advice);
-	} else if (detect_commits_hang(it)) {
+		say(it, "logical consumers are unprotected: with "
+			"logical_consumers=allow, a failover can lose rows that "
+			"they have received, or stall them");
+		fix(it, "To protect them, %s", advice);
+	} else if (primary_module(it->snapshot)->holds_consumers &&
+		   detect_commits_hang(it)) {
 		say(it, "logical consumers are stalled, as commits are");
 		fix(it, "Start a standby. For details, run: vouch status");
 	}
