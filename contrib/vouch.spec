@@ -30,7 +30,7 @@ BuildRequires: postgresql-server-devel
 BuildRequires: pkgconfig(krb5-gssapi) pkgconfig(icu-i18n)
 # Generates the evidence documents for the tests.
 BuildRequires: python3
-Requires: diffutils findutils
+Requires: diffutils findutils /usr/bin/openssl
 Requires(post): (policycoreutils if selinux-policy)
 Requires(postun): findutils
 # The Pacemaker module works only with the library of its own build.

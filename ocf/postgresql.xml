@@ -143,7 +143,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string"/>
 </parameter>
 <parameter name="sslmode" required="0" reloadable="1">
-<longdesc lang="en">The libpq sslmode for all connections between members: queries, replication and rejoin. "verify-full" requires a server certificate that is signed by an authority in sslrootcert, and that matches the server's address in 'members'. "verify-ca" checks the authority, but not the address. "require" encrypts the connection, but does not verify the server. "prefer", the default of libpq, encrypts the connection if the server supports SSL. With "verify-full", pg_hba.conf needs only hostssl lines. vouch.conf(5) has a complete example.</longdesc>
+<longdesc lang="en">The libpq sslmode for all connections between members: queries, replication and rejoin. "verify-full" requires a server certificate that is signed by an authority in sslrootcert, and that matches the server's address in 'members'. "verify-ca" checks the authority, but not the address. "require", which vouch setup sets, accepts any certificate; with a passfile and no sslcert, SCRAM channel binding authenticates the server. "prefer", the default of libpq, encrypts the connection if the server supports SSL. vouch.conf(5) has a complete example.</longdesc>
 <shortdesc lang="en">SSL mode</shortdesc>
 <content type="string" default="prefer"/>
 </parameter>

@@ -5,16 +5,13 @@ its effect, and no server is restarted."""
 import os
 import subprocess
 import sys
-import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from certificates import authority, certificate  # noqa: E402
-from fresh import NODES, fresh_lab, scripted, set_up, survives  # noqa: E402
+from fresh import ETC, NODES, fresh_lab, scripted, set_up, survives  # noqa: E402
 from labtest import TOP, Lab, Report, main  # noqa: E402
 from manual import commands, step, troubles, typed  # noqa: E402
 
-TLS = "/etc/vouch/tls/"
 SENDERS = "select pid from pg_stat_replication where state = 'streaming'"
 
 
@@ -34,24 +31,14 @@ def have_reconnected(it: Lab, before: str) -> bool:
     return len(now) == 2 and now.isdisjoint(before.split()) and survives(it)
 
 
-def certificate_install(it: Lab, base: str, node: str) -> None:
-    certificate(base, "ca", node, address(node))
-    it.on(node, "install", "-d", TLS)
-    for source, name, mode in (("ca.crt", "ca.crt", "644"), ("ca-%s.crt" % node, "node.crt", "644"),
-                               ("ca-%s.key" % node, "node.key", "600")):
-        with open(os.path.join(base, source), "rb") as file:
-            it.put(node, TLS + name, file.read(), mode)
-    it.on(node, "chown", "postgres", TLS + "node.key")
-
-
-def turn_on_tls(report: Report, it: Lab, base: str) -> None:
+def turn_on_tls(report: Report, it: Lab) -> None:
     server, verify, resource, require, reconnect = commands("security.md", "Turn on TLS")
     report.check("TLS: at first a connection without TLS is accepted", login(it, "n1", "sslmode=disable") == "1")
-    for node in NODES:
-        certificate_install(it, base, node)
+    said = it.on("n2", "vouch", "doctor", check=False).stdout
+    report.check("TLS: doctor reports the replication in clear text", "in clear text" in said, said)
     step(report, it, NODES, server)
     step(report, it, NODES, verify)
-    report.check("TLS: vouch status verifies every member", it.becomes(lambda: survives(it)))
+    report.check("TLS: vouch status reaches every member", it.becomes(lambda: survives(it)))
     step(report, it, ("n1",), resource)
     step(report, it, NODES, require)
     before = it.sql("n1", SENDERS)
@@ -61,20 +48,23 @@ def turn_on_tls(report: Report, it: Lab, base: str) -> None:
                  it.sql("n1", "select count(*) from pg_stat_replication join pg_stat_ssl using (pid) where ssl") == "2")
     for node in NODES[1:]:
         said = it.sql(node, "select conninfo from pg_stat_wal_receiver")
-        report.check("TLS: %s verifies the primary" % node, "sslmode=verify-full" in said, said)
+        report.check("TLS: %s authenticates the primary" % node, "channel_binding=require" in said, said)
     for node in NODES:
         said = login(it, node, "sslmode=disable")
         report.check("TLS: %s refuses a connection without TLS" % node, "pg_hba.conf" in said, said)
+    said = it.on("n2", "vouch", "doctor", check=False).stdout
+    report.check("TLS: doctor no longer reports clear text", "in clear text" not in said, said)
 
 
-def replace_certificate(report: Report, it: Lab, base: str) -> None:
+def replace_certificate(report: Report, it: Lab) -> None:
     def is_served() -> bool:
         shown = it.on("n1", "openssl", "s_client", "-starttls", "postgres", "-connect", address("n1") + ":5432").stdout
-        return bool(it.on("n1", "cat", TLS + "node.crt").stdout in shown)
+        return bool(it.on("n1", "cat", ETC + "/server.crt").stdout in shown)
 
     (reload,) = commands("security.md", "Replace a TLS certificate")
     before = it.sql("n1", SENDERS + " order by 1")
-    certificate_install(it, base, "n1")
+    it.on("n1", "runuser", "-u", "postgres", "--", "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=n1",
+          "-keyout", ETC + "/server.key", "-out", ETC + "/server.crt")
     report.check("certificate: before the reload the server has the old one", not is_served())
     step(report, it, ("n1",), reload)
     report.check("certificate: the server has the new one, and replication was not interrupted",
@@ -116,12 +106,11 @@ def revoke_token(report: Report, it: Lab) -> None:
 
 def procedures(report: Report) -> None:
     subprocess.run([os.path.join(TOP, "contrib", name) for name in ("packages-install", "packages-shells")], check=True)
-    with fresh_lab("ms") as it, tempfile.TemporaryDirectory(prefix="vouch-manual-") as base:
-        set_up(it)
+    with fresh_lab("ms") as it:
+        set_up(it, "sslmode=prefer")
         started = [it.sql(node, "select pg_postmaster_start_time()") for node in NODES]
-        authority(base, "ca")
-        turn_on_tls(report, it, base)
-        replace_certificate(report, it, base)
+        turn_on_tls(report, it)
+        replace_certificate(report, it)
         rotate_password(report, it)
         revoke_token(report, it)
         report.check("security: no server was restarted",

@@ -19,8 +19,9 @@ OPTIONAL = ("no alert is configured", "server module is off", "privileges for pg
 def set_up(report: Report) -> None:
     passfile, configuration, server, role, adopt, copy, resource, doctor = commands("manual-setup.md", "Eight steps")
     (status,) = commands("manual-setup.md", "Wait for the first restart")
+    certificate = commands("security.md", "Turn on TLS")[0]
     with lab("mu", "--no-database") as it:
-        for text in (passfile + PASSFILE, configuration, server):
+        for text in (passfile + PASSFILE, configuration, certificate, server):
             step(report, it, NODES, text)
         step(report, it, ("n1",), role.replace("--pwprompt vouch", "--pwprompt vouch <<<$'secret\\nsecret'"))
         step(report, it, ("n1",), adopt)

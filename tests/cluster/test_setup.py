@@ -11,6 +11,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import sanitized  # noqa: E402
+from certificates import encrypted  # noqa: E402
 from fresh import ETC, NODES, PGDATA, Secrets, at_terminal, fresh_lab, join, scripted, survives, written  # noqa: E402
 from labtest import main  # noqa: E402
 from manual import VIRTUAL_IP, command, commands  # noqa: E402
@@ -45,20 +46,31 @@ def afterwards(it, report):
     report.check("join: the former directory is kept", "pg_control" in it.on("n3", "ls", PGDATA + ".before-vouch/global").stdout)
 
 
+def encryption(it, report):
+    report.check("setup: replication is encrypted", encrypted(it, "n1") == 2)
+    said = it.sql("n2", "select conninfo from pg_stat_wal_receiver")
+    report.check("setup: a standby authenticates its primary", "channel_binding=require" in said, said)
+    said = it.on("n2", "psql", "-wc", "", "host=10.86.0.11 user=vouch dbname=postgres sslmode=disable", check=False).stderr
+    report.check("setup: the members' role cannot connect in clear text", "no pg_hba.conf entry" in said, said)
+
+
 def three_commands(report, is_sanitized=False):
     first, others = (text.strip() for text in commands("setup.md", "Set up an existing Pacemaker cluster"))
     with fresh_lab("setup") as it, sanitized.checked(it, report) if is_sanitized else contextlib.nullcontext():
         it.on("n1", "sh", "-c", "echo '%s' >>%s/pg_hba.conf; echo log_statement=all >>%s/postgresql.conf" % (CLIENTS, ETC, ETC))
         it.sql("n1", "create table orders as select 1 as id")
+        lacks = it.sql("n1", "show ssl") == "off"  # Debian's package may have made a certificate
         secrets, began = Secrets(it), time.monotonic()
         shown, typed = at_terminal(it, "n1", first)
         word = re.search(r"\w{5}(-\w{5}){3}", shown).group()
+        report.check("setup: the plan names the new certificate", ("self-signed TLS" in shown) == lacks, shown)
         between(it, report, word)
         for node in NODES[1:]:
             shown, more = at_terminal(it, node, others, word)
             typed += more
             report.check("join: %s shows the copy's progress, hides the word, and counts" % node,
                          "(100%)" in shown and word not in shown and "and is eligible for promotion." in shown, shown)
+            report.check("join: the plan names the new certificate of " + node, ("self-signed TLS" in shown) == lacks, shown)
         strings = it.on("n1", *command("connect-applications.md", "Use a list of hosts", "vouch").split()).stdout
         common = [line for line in strings.splitlines() if line.startswith(("  libpq", "  uri", "  jdbc"))]
         report.check("join: it ends with the connection strings", len(common) == 6 and all(line in shown for line in common), shown)
@@ -68,6 +80,7 @@ def three_commands(report, is_sanitized=False):
         steps = scripted(it, "n1", "setup", "--address=" + VIRTUAL_IP)["steps"]
         report.check("setup: the primary gets a virtual IP", steps == ["addresses"] and VIRTUAL_IP in it.on("n1", "ip", "address").stdout, steps)
         afterwards(it, report)
+        encryption(it, report)
         secrets.tell_of_setup(report, word)
         it.sql("n1", "insert into orders values (3)")
         it.run("power", "off", "n1")

@@ -197,7 +197,11 @@ def example(report: Report, count: int, path: str) -> None:
             it.put(node, nodeinit.PASSFILE, f"*:*:*:vouch:{layout.password}\n".encode(), "600")
             it.on(node, "chown", "postgres", nodeinit.PASSFILE)
             it.on("n1", "crm_resource", "--delete", "--resource", "fence-" + node, "--resource-type", "primitive")
-        adopt(it, "passfile=" + nodeinit.PASSFILE)
+        it.sql("n1", f"alter role vouch password '{layout.password}'")
+        for node in NODES:
+            it.on(node, "sed", "-i", "1i hostssl all,replication vouch all scram-sha-256", PGDATA + "/pg_hba.conf")
+            it.on(node, "sh", "-ec", commands("security.md", "Turn on TLS")[0].replace(fresh.ETC, PGDATA))
+        adopt(it, "passfile=" + nodeinit.PASSFILE, "sslmode=require")
         it.put("n1", "/tmp/" + os.path.basename(path), text.encode())
         load = re.search("On one node, run: (.*)", text)
         it.on("n1", "sh", "-c", "cd /tmp; " + (load[1] if load else "false"), timeout=fresh.PATIENCE_S)

@@ -543,7 +543,7 @@ static void a_password_goes_to_verified_servers(void **state)
 	strcpy(config.passfile, "/p");
 	vouch__pg_tls_own(&config, &tls);
 	assert_true(has_pair(&tls, "sslmode", "require"));
-	assert_true(known != NULL || has_pair(&tls, "channel_binding", "require"));
+	assert_true(has_pair(&tls, "channel_binding", "require"));
 	strcpy(config.sslmode, "verify-full");
 	strcpy(config.sslrootcert, "/ca");
 	vouch__pg_tls_own(&config, &tls);

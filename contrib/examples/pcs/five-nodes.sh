@@ -2,6 +2,7 @@
 # Five nodes. Two of the four standbys acknowledge each commit (k=2), so any two nodes may fail, including the primary.
 # Clients use a list of hosts: see connect-applications.md in the manual.
 # 1. Change the node names, the addresses, pgdata and the fence devices. password_script must print the device's password.
+#    The members need ssl = on and a SCRAM password: see security.md in the manual.
 # 2. On the running primary, run: vouch adopt
 # 3. On one node, run: sh five-nodes.sh
 # 4. On each node, run: vouch doctor
@@ -31,7 +32,7 @@ pcs -f vouch.xml stonith create fence-n5 fence_ipmilan \
 pcs -f vouch.xml constraint location fence-n5 avoids n5
 # With on-fail=block, Pacemaker does not retry a vetoed promotion, and the standby keeps running.
 pcs -f vouch.xml resource create pgsql ocf:vouch:postgresql \
-	pgdata=/var/lib/postgresql/15/main passfile=/etc/vouch/passfile \
+	pgdata=/var/lib/postgresql/15/main passfile=/etc/vouch/passfile sslmode=require \
 	members="n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 n4=10.0.0.4 n5=10.0.0.5" \
 	op start timeout=60s \
 	op stop timeout=60s \

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Three nodes and a virtual IP for the primary. One of the two standbys acknowledges each commit (k=1).
 # 1. Change the node names, the addresses, pgdata and the fence devices. password_script must print the device's password.
+#    The members need ssl = on and a SCRAM password: see security.md in the manual.
 # 2. On the running primary, run: vouch adopt
 # 3. On one node, run: sh three-nodes-address.sh
 # 4. On each node, run: vouch doctor
@@ -22,7 +23,7 @@ pcs -f vouch.xml stonith create fence-n3 fence_ipmilan \
 pcs -f vouch.xml constraint location fence-n3 avoids n3
 # With on-fail=block, Pacemaker does not retry a vetoed promotion, and the standby keeps running.
 pcs -f vouch.xml resource create pgsql ocf:vouch:postgresql \
-	pgdata=/var/lib/postgresql/15/main passfile=/etc/vouch/passfile \
+	pgdata=/var/lib/postgresql/15/main passfile=/etc/vouch/passfile sslmode=require \
 	members="n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3" \
 	op start timeout=60s \
 	op stop timeout=60s \

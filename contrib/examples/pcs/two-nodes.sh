@@ -3,6 +3,7 @@
 # the standby is down. Corosync needs two_node and wait_for_all, or a quorum device: see ../corosync.
 # Clients use a list of hosts: see connect-applications.md in the manual.
 # 1. Change the node names, the addresses, pgdata and the fence devices. password_script must print the device's password.
+#    The members need ssl = on and a SCRAM password: see security.md in the manual.
 # 2. On the running primary, run: vouch adopt
 # 3. On one node, run: sh two-nodes.sh
 # 4. On each node, run: vouch doctor
@@ -20,7 +21,7 @@ pcs -f vouch.xml stonith create fence-n2 fence_ipmilan \
 pcs -f vouch.xml constraint location fence-n2 avoids n2
 # With on-fail=block, Pacemaker does not retry a vetoed promotion, and the standby keeps running.
 pcs -f vouch.xml resource create pgsql ocf:vouch:postgresql \
-	pgdata=/var/lib/postgresql/15/main passfile=/etc/vouch/passfile \
+	pgdata=/var/lib/postgresql/15/main passfile=/etc/vouch/passfile sslmode=require \
 	members="n1=10.0.0.1 n2=10.0.0.2" \
 	op start timeout=60s \
 	op stop timeout=60s \

@@ -511,8 +511,10 @@ static enum vouch_error_code impact_name(struct setup_run *it)
 {
 	struct vouch_inventory promised = { 0 };
 
-	if (!join_needs_copy(it))
+	if (!join_needs_copy(it)) {
+		setup_tls_name(it);
 		return VOUCH_OK;
+	}
 	join_layout_name(it, &promised);
 	join_files_name(it, &promised);
 	items_decode(it->join.settings, &promised);

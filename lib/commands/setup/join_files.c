@@ -142,6 +142,23 @@ static int is_in_use(const struct vouch_item *file)
 	return !strstr(file->detail, VOUCH_NOT_IN_USE);
 }
 
+/* If vouch created the primary's certificate, it creates this node's too. No
+ * self-signed certificate stands in for one of the administrator's, because
+ * clients may verify that. */
+static int is_created(const struct setup_run *it, const struct vouch_item *file)
+{
+	const char *name = strrchr(file->name, '/');
+
+	return setup_invitation_text(it, "certificate")[0] != '\0' && name &&
+	       vouch__is_one_of(name + 1,
+				VOUCH_LIST(VOUCH_PG_CERTIFICATE, VOUCH_PG_KEY));
+}
+
+static int is_certificate(const struct vouch_item *file)
+{
+	return strcmp(file->detail, "ssl_cert_file") == 0;
+}
+
 /* `path` is where the file lies on this node. */
 static enum action action_of(const struct setup_run *it,
 			     const struct vouch_item *file, char path[PATH_MAX])
@@ -150,6 +167,7 @@ static enum action action_of(const struct setup_run *it,
 	const char *text = text_of(it, file);
 	/* If the texts are not fetched yet, assume that they will come. */
 	const int can_come = text || is_directory(file) ||
+			     is_created(it, file) ||
 			     (!it->join.texts && class <= JOIN_PUBLIC &&
 			      strcmp(file->detail, "sslrootcert") != 0);
 
@@ -233,7 +251,15 @@ static void file_name(struct setup_run *it, const struct vouch_item *file,
 			"%s is replaced with the file from %s. The old file is "
 			"kept as %s.",
 			path, it->holder, aside);
-	if (action == MAKE)
+	if (is_created(it, file) && is_certificate(file) &&
+	    (action == MAKE ||
+	     (action == IN_BACKUP &&
+	      !(join_must_keep(it) && access(path, F_OK) == 0))))
+		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
+			       "This node gets its own self-signed TLS "
+			       "certificate, %s.",
+			       path);
+	if (action == MAKE && !is_created(it, file))
 		impact_changes(&it->impact, VOUCH_ITEM_FILE, path,
 			       "%s is created to match %s.", path, it->holder);
 	if (is_brought(action) && !is_known && file->value[0])
@@ -307,6 +333,11 @@ static enum vouch_error_code file_bring(struct setup_run *it,
 		.keeps = 1
 	};
 
+	if (is_created(it, file))
+		return vouch__pg_certificate_is_there(path)
+			       ? VOUCH_OK
+			       : vouch__pg_certificate_make(it->config, path,
+							    &it->error);
 	return is_directory(file) ? vouch__path_make(path, 0755, &it->error)
 				  : vouch__whole_write(&whole, &it->error);
 }
@@ -345,8 +376,13 @@ enum vouch_error_code join_files_renew(struct setup_run *it)
 			.mode = vouch__pg_ownership_mode(file->value) & 0777
 		};
 
-		if (whole.text && !join_place_of(it, file->name, path))
+		if (join_place_of(it, file->name, path))
+			continue;
+		if (whole.text)
 			VOUCH_TRY(vouch__whole_write(&whole, &it->error));
+		if (is_created(it, file) && is_certificate(file))
+			VOUCH_TRY(vouch__pg_certificate_make(it->config, path,
+							     &it->error));
 	}
 	return VOUCH_OK;
 }

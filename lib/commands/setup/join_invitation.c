@@ -193,6 +193,10 @@ static void parts_fill(const struct vouch_config *config,
 	VOUCH_EACH_ITEM (file, all, VOUCH_ITEM_FILE)
 		if (is_needed(file))
 			content_add(config, file, texts);
+	VOUCH_EACH_ITEM (file, all, VOUCH_ITEM_FILE)
+		if (strcmp(file->detail, "ssl_cert_file") == 0 &&
+		    vouch__pg_certificate_is_vouchs(file->name))
+			field_text(invitation, "certificate", "self-signed");
 	VOUCH_EACH_ITEM (setting, all, VOUCH_ITEM_FILE_SETTING)
 		if (json_object_object_get(texts, setting->detail))
 			item_encode(settings, setting);

@@ -217,6 +217,47 @@ enum vouch_error_code setup_access_write(struct setup_run *it)
 		     : it->error.code;
 }
 
+int setup_lacks_tls(const struct setup_run *it)
+{
+	return strstr(it->seen.lacking, VOUCH_PG_SSL_ON) != NULL;
+}
+
+void setup_tls_name(struct setup_run *it)
+{
+	if (!setup_lacks_tls(it) || !setup_is_due(it, setup_settings_are_due))
+		return;
+	impact_changes(&it->impact, VOUCH_ITEM_SETTING, "ssl",
+		       "PostgreSQL starts to accept TLS, which the members "
+		       "require. Clients that prefer TLS then use it too.%s",
+		       it->epoch == 0 ? " To decline, add sslmode=disable."
+				      : "");
+	VOUCH_EACH_ITEM (file, &it->impact.before, VOUCH_ITEM_FILE)
+		if (join_class_of(file) == JOIN_PRIVATE &&
+		    vouch__starts_with(file->detail, "ssl_"))
+			impact_expects(&it->impact, file->kind, file->name);
+}
+
+int setup_certificate_is_due(struct setup_run *it, char *text)
+{
+	if (!has_own_files(it) || strcmp(it->config->sslmode, "require") != 0)
+		return 0;
+	if (!it->seen.answers)
+		return vouch__step_due(
+			text, "create a self-signed TLS certificate "
+			      "and turn on TLS, if the server has none");
+	return strstr(it->seen.lacking, VOUCH_PG_CERTIFICATE) &&
+	       !vouch__pg_certificate_is_there(it->seen.config_file) &&
+	       vouch__step_due(text, "create a self-signed TLS certificate "
+				     "beside postgresql.conf, to encrypt the "
+				     "traffic between the members");
+}
+
+enum vouch_error_code setup_certificate_make(struct setup_run *it)
+{
+	return vouch__pg_certificate_make(it->config, it->seen.config_file,
+					  &it->error);
+}
+
 /* These lines are written only once, because the administrator may change them
  * afterwards. */
 int setup_settings_are_due(struct setup_run *it, char *text)

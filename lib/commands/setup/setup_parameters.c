@@ -325,6 +325,8 @@ enum vouch_error_code setup_choose(struct setup_run *it)
 	VOUCH_TRY(server_choose(it, &server));
 	VOUCH_TRY(server_put(it, &server));
 	VOUCH_TRY(found_put(it, "watchdog", setup_has_sbd(it) ? "accept" : ""));
+	/* The members of an adopted database connect as they did before. */
+	VOUCH_TRY(found_put(it, "sslmode", it->epoch == 0 ? "require" : ""));
 	VOUCH_TRY(setup_configure(it));
 	VOUCH_TRY(vouch__pg_programs_check(it->config, &it->error));
 	VOUCH_TRY(members_check(it, &server));
@@ -338,8 +340,13 @@ static enum vouch_error_code role_choose(struct setup_run *it)
 	char password[VOUCH_PG_PASSWORD_SIZE];
 	VOUCH_OWNED_TEXT(text) = vouch__whole_read(it->config->passfile);
 	const int is_known = setup_password_read(it, password);
-	const int gets_in =
-		text && it->probes[it->here].condition == VOUCH_PRESENT;
+	VOUCH_OWNED_TEXT(listed) =
+		vouch__pg_passfile_password(it->config, text);
+	/* The login cannot be tried before the server accepts TLS. */
+	const int gets_in = setup_lacks_tls(it)
+				    ? listed != NULL
+				    : text && it->probes[it->here].condition ==
+						      VOUCH_PRESENT;
 
 	if (it->seen.role != VOUCH_PG_ROLE_OTHERS ||
 	    (it->seen.has_scram &&

@@ -217,6 +217,7 @@ static enum vouch_error_code impact_name(struct setup_run *it)
 			     "to its settings and replication slots after "
 			     "starting it.");
 	setup_module_name(it);
+	setup_tls_name(it);
 	VOUCH_EACH_ITEM (writer, &it->impact.before, VOUCH_ITEM_ASYNC_WRITER)
 		if (it->is_foreign || !it->config->loads_module ||
 		    !(it->config->forces_synchronous_commit ||

@@ -191,6 +191,9 @@ enum vouch_error_code setup_root_write(struct setup_run *it,
 enum vouch_error_code setup_passfile_write(struct setup_run *it,
 					   const char *text, int keeps);
 int setup_can_replace(const char *path);
+int setup_lacks_tls(const struct setup_run *it);
+/* Names the impact of turning TLS on. */
+void setup_tls_name(struct setup_run *it);
 setup_work setup_server_review, setup_server_stop;
 /* `primary` is NULL, or the member that the server is to stream from. */
 enum vouch_error_code setup_server_start(struct setup_run *it,
@@ -199,9 +202,9 @@ enum vouch_error_code setup_server_start(struct setup_run *it,
 enum vouch_error_code setup_access_await(struct setup_run *it);
 
 setup_due setup_parameters_are_due, setup_access_is_due, setup_settings_are_due,
-	setup_boot_is_due;
+	setup_certificate_is_due, setup_boot_is_due;
 setup_work setup_parameters_write, setup_access_write, setup_settings_write,
-	setup_boot_disable;
+	setup_certificate_make, setup_boot_disable;
 
 /* --- setup_cluster_steps.c --- */
 
@@ -267,7 +270,8 @@ void join_files_name(struct setup_run *it, struct vouch_inventory *promised);
 setup_due join_files_are_due;
 setup_work join_files_write;
 /* A backup or a standby may have brought other configuration files than the
- * primary's. This writes the primary's into the new data directory. */
+ * primary's. This writes the primary's into the new data directory, and
+ * replaces a certificate that vouch created for another node. */
 enum vouch_error_code join_files_renew(struct setup_run *it);
 
 /* --- join_layout.c --- */
@@ -300,7 +304,9 @@ setup_due site_add_is_due;
 	{ .name = "connections", .is_due = setup_connections_are_due, \
 	  .run = setup_connections_test, .only_waits = 1 }
 #define SETUP_STEP_ACCESS VOUCH_STEP("pg_hba.conf", setup_access_is_due, setup_access_write)
-#define SETUP_STEP_SETTINGS VOUCH_STEP("postgresql.conf", setup_settings_are_due, setup_settings_write)
+#define SETUP_STEP_SETTINGS \
+	VOUCH_STEP("certificate", setup_certificate_is_due, setup_certificate_make), \
+	VOUCH_STEP("postgresql.conf", setup_settings_are_due, setup_settings_write)
 #define SETUP_STEP_BOOT VOUCH_STEP("boot", setup_boot_is_due, setup_boot_disable)
 #define SETUP_STEP_ADMIT VOUCH_STEP("ready", setup_admit_is_due, setup_admit)
 #define SETUP_STEP_INVITE \

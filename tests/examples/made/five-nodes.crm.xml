@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 46163564caba25fbd85083bd7d4aacc77557c8cdd57cd608fb5694bc3f5bc732 -->
+<!-- Made by tests/examples/look of sha256 7346e95fa5a62c40bcb7fe67c85e22db9a0dc8b67481b2d8867f91d1b86c3d33 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
@@ -86,6 +86,7 @@
             <nvpair name="pgdata" value="/var/lib/postgresql/15/main" id="pgsql-instance_attributes-pgdata" />
             <nvpair name="members" value="n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 n4=10.0.0.4 n5=10.0.0.5" id="pgsql-instance_attributes-members" />
             <nvpair name="passfile" value="/etc/vouch/passfile" id="pgsql-instance_attributes-passfile" />
+            <nvpair name="sslmode" value="require" id="pgsql-instance_attributes-sslmode" />
           </instance_attributes>
           <operations>
             <op name="start" interval="0s" timeout="60s" id="pgsql-start-0s" />

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 b72f6507aa1e2f51c6a33ee8c17fd6c18d6d8d92e90ceaa8bfc86ed0412c0a1d -->
+<!-- Made by tests/examples/look of sha256 5d9ac675b90fc39de5d9a80bcbd02af3ac80aff12cc2095f90c2262450468989 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="16" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
@@ -80,6 +80,7 @@
             <nvpair id="pgsql-instance_attributes-members" name="members" value="n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 n4=10.0.0.4 n5=10.0.0.5" />
             <nvpair id="pgsql-instance_attributes-passfile" name="passfile" value="/etc/vouch/passfile" />
             <nvpair id="pgsql-instance_attributes-pgdata" name="pgdata" value="/var/lib/postgresql/15/main" />
+            <nvpair id="pgsql-instance_attributes-sslmode" name="sslmode" value="require" />
           </instance_attributes>
           <operations>
             <op name="demote" timeout="90s" interval="0s" id="pgsql-demote-interval-0s" />

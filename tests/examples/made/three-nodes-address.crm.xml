@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 d6f7ec52d16c23a274b3fc7711887e343b22b60eb3df5d59a32b5aa0d201741a -->
+<!-- Made by tests/examples/look of sha256 40a4cba49715fce36627ceb971c01571756ac349dcfeed185d59b0be74eb39ba -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
@@ -69,6 +69,7 @@
             <nvpair name="pgdata" value="/var/lib/postgresql/15/main" id="pgsql-instance_attributes-pgdata" />
             <nvpair name="members" value="n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3" id="pgsql-instance_attributes-members" />
             <nvpair name="passfile" value="/etc/vouch/passfile" id="pgsql-instance_attributes-passfile" />
+            <nvpair name="sslmode" value="require" id="pgsql-instance_attributes-sslmode" />
           </instance_attributes>
           <operations>
             <op name="start" interval="0s" timeout="60s" id="pgsql-start-0s" />

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 afae45242737a429673edda86cfa49751e86a4d20e9cb0a0196490d28166c3b4 -->
+<!-- Made by tests/examples/look of sha256 6813c0c978268d78e0832f6fc60bba8d28902e529aa2309c3bdfe829ceb8c55b -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="16" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
@@ -54,6 +54,7 @@
             <nvpair id="pgsql-instance_attributes-members" name="members" value="n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3" />
             <nvpair id="pgsql-instance_attributes-passfile" name="passfile" value="/etc/vouch/passfile" />
             <nvpair id="pgsql-instance_attributes-pgdata" name="pgdata" value="/var/lib/postgresql/15/main" />
+            <nvpair id="pgsql-instance_attributes-sslmode" name="sslmode" value="require" />
           </instance_attributes>
           <operations>
             <op name="demote" timeout="90s" interval="0s" id="pgsql-demote-interval-0s" />

@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 b7cbeaf5edd58447fc8abadb735c6e9013b76ed26392ade38f7a56675ac962fa -->
+<!-- Made by tests/examples/look of sha256 f9385854a963b94ae39fe5e9a3a4c16252fe3872639d59c11b732eafe840e920 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="2" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
@@ -48,6 +48,7 @@
             <nvpair name="pgdata" value="/var/lib/postgresql/15/main" id="pgsql-instance_attributes-pgdata" />
             <nvpair name="members" value="n1=10.0.0.1 n2=10.0.0.2" id="pgsql-instance_attributes-members" />
             <nvpair name="passfile" value="/etc/vouch/passfile" id="pgsql-instance_attributes-passfile" />
+            <nvpair name="sslmode" value="require" id="pgsql-instance_attributes-sslmode" />
           </instance_attributes>
           <operations>
             <op name="start" interval="0s" timeout="60s" id="pgsql-start-0s" />

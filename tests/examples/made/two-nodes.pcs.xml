@@ -1,4 +1,4 @@
-<!-- Made by tests/examples/look of sha256 8e1cf3a4e201b72a8aa2353d141d36cea0552eba54bfb05632eca747a623a9b6 -->
+<!-- Made by tests/examples/look of sha256 0b4b1e344f7190f92c44939f3158b415268d68633a25b202c3101e1fc0057143 -->
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" admin_epoch="0" epoch="10" num_updates="0" have-quorum="1">
   <configuration>
     <crm_config>
@@ -42,6 +42,7 @@
             <nvpair id="pgsql-instance_attributes-members" name="members" value="n1=10.0.0.1 n2=10.0.0.2" />
             <nvpair id="pgsql-instance_attributes-passfile" name="passfile" value="/etc/vouch/passfile" />
             <nvpair id="pgsql-instance_attributes-pgdata" name="pgdata" value="/var/lib/postgresql/15/main" />
+            <nvpair id="pgsql-instance_attributes-sslmode" name="sslmode" value="require" />
           </instance_attributes>
           <meta_attributes id="pgsql-meta_attributes">
             <nvpair id="pgsql-meta_attributes-priority" name="priority" value="10" />

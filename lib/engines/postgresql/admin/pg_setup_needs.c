@@ -234,6 +234,75 @@ static enum vouch_error_code needs_query(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+/* clang-format off */
+#define SET_BY(source) \
+	"(SELECT min(name) FROM pg_settings WHERE (name = 'ssl'" \
+	" OR name IN ('ssl_cert_file', 'ssl_key_file') AND $1::bool) AND " source ")"
+
+static const char tls_files_question[] =
+	"SELECT current_setting('ssl')::bool, current_setting('ssl_library'),"
+	" current_setting('ssl_cert_file'), current_setting('ssl_key_file')";
+
+/* $1: true if vouch's certificate replaces the configured one. */
+static const char tls_question[] =
+	"SELECT 'ssl = ''on''' || E'\\n' || coalesce((SELECT string_agg(format("
+	"  E'%s = ''%s''\\n', name, replace(replace(CASE WHEN place <>"
+	"   current_setting('data_directory') || '/' THEN place ELSE '' END || file,"
+	"   '\\', '\\\\'), '''', '''''')), '' ORDER BY name)"
+	"  FROM (VALUES ('ssl_cert_file', '" VOUCH_PG_CERTIFICATE "'),"
+	"   ('ssl_key_file', '" VOUCH_PG_KEY "')) f(name, file),"
+	"  regexp_replace(current_setting('config_file'), '[^/]*$', '') place"
+	"  WHERE $1::bool), ''), "
+	SET_BY("sourcefile LIKE '%/postgresql.auto.conf'") ", "
+	SET_BY("source = 'command line'") " IS NOT NULL,"
+	" (SELECT min(left(setting, 900) || ' (' || name || ')') FROM pg_settings"
+	"  WHERE CASE WHEN name ~ '^ssl_(ca|crl|dh_params)_file$' AND setting <> ''"
+	"  THEN (pg_stat_file(setting, true)).size IS NULL END)";
+/* clang-format on */
+
+enum { IS_ON, LIBRARY, CERTIFICATE, KEY };
+enum { TLS_LINES, TLS_OVERRULED, TLS_URGENT, TLS_UNREADABLE };
+
+/* Adds what the server needs for sslmode=require to the same fields. */
+static enum vouch_error_code tls_needs_add(const struct vouch_config *config,
+					   PGconn *connection,
+					   struct vouch_deadline deadline,
+					   struct vouch_pg_seen *seen)
+{
+	const size_t used = strlen(seen->lacking);
+	const char *replaces;
+	VOUCH_PG_RESULT(files);
+	VOUCH_PG_RESULT(result);
+
+	if (strcmp(config->sslmode, "require") != 0)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_select(connection, tls_files_question, deadline,
+				   &files, &seen->silence));
+	if (vouch__pg_value_answer(files, 0, IS_ON) == VOUCH_YES)
+		return VOUCH_OK;
+	if (PQgetvalue(files, 0, LIBRARY)[0] == '\0')
+		return vouch__error_set(&seen->silence, VOUCH_E_CONFIG,
+					"PostgreSQL was built without TLS. To "
+					"replicate in clear text, add "
+					"sslmode=disable");
+	replaces = vouch__pg_certificate_is_usable(
+			   config, PQgetvalue(files, 0, CERTIFICATE),
+			   PQgetvalue(files, 0, KEY))
+			   ? "f"
+			   : "t";
+	VOUCH_TRY(vouch__pg_query(connection, tls_question, &replaces, 1,
+				  deadline, &result, NULL, &seen->silence));
+	seen->needs_restart |=
+		vouch__pg_value_answer(result, 0, TLS_URGENT) == VOUCH_YES;
+	/* Both texts fit, and a null reads as no text. */
+	if (seen->overruled[0] == '\0')
+		(void)TEXT(TLS_OVERRULED, seen->overruled);
+	(void)TEXT(TLS_UNREADABLE, seen->unreadable);
+	return vouch__build(seen->lacking + used, sizeof(seen->lacking) - used,
+			    &seen->silence, "%s",
+			    PQgetvalue(result, 0, TLS_LINES));
+}
+
 enum vouch_error_code vouch__pg_findings_list(const struct vouch_config *config,
 					      struct vouch_deadline deadline,
 					      struct vouch_inventory *found,
@@ -290,7 +359,8 @@ static const char question[] =
 	" current_setting('hba_file'), current_setting('config_file'),"
 	" (SELECT min(left(place, 900)) FROM ("
 	"  SELECT format('line %s of %s', line_number, current_setting('hba_file'))"
-	"  FROM pg_hba_file_rules WHERE error IS NOT NULL) e(place)),"
+	/* While ssl is off, a valid hostssl line has an error too. */
+	"  FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL) e(place)),"
 	" (SELECT slot_name FROM pg_stat_wal_receiver WHERE slot_name !~ '^vouch_'),"
 	" EXISTS (SELECT FROM pg_authid WHERE rolname = $1"
 	"  AND starts_with(rolpassword, 'SCRAM')),"
@@ -374,7 +444,8 @@ static void answer_take(const struct vouch_config *config,
 	seen->needs_restart |= !listens_to_members(config);
 	(void)TEXT(HBA_FILE, seen->hba_file);
 	(void)TEXT(CONFIG_FILE, seen->config_file);
-	(void)TEXT(UNREADABLE, seen->unreadable);
+	if (seen->unreadable[0] == '\0')
+		(void)TEXT(UNREADABLE, seen->unreadable);
 	(void)TEXT(SLOT, seen->slot);
 }
 
@@ -408,6 +479,7 @@ void vouch__pg_setup_inspect(const struct vouch_config *config,
 				    &seen->silence) != VOUCH_OK)
 		return;
 	if (needs_query(config, connection, deadline, seen) == VOUCH_OK &&
+	    tls_needs_add(config, connection, deadline, seen) == VOUCH_OK &&
 	    vouch__pg_query(connection, question, values, 2, deadline, &result,
 			    NULL, &seen->silence) == VOUCH_OK)
 		answer_take(config, result, seen);

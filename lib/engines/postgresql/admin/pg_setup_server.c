@@ -402,3 +402,109 @@ enum vouch_error_code vouch__pg_plain_reload(const struct vouch_config *config,
 	return vouch__pg_run_once(config, "SELECT pg_reload_conf()", NULL, 0,
 				  deadline, &result, error);
 }
+
+/* --- The server's certificate --- */
+
+#define OPENSSL "/usr/bin/openssl"
+/* OpenSSL skips the text before a certificate. */
+#define MARK "Created by vouch. It needs no renewal.\n"
+
+enum { OPENSSL_MS = 30000, PEM_SIZE = 8192 };
+
+static int openssl_run(const struct vouch_config *config,
+		       const char *const *argv, char output[PEM_SIZE])
+{
+	VOUCH_OWNED_FD(file) = memfd_create("openssl", MFD_CLOEXEC);
+	const struct vouch_program program = {
+		.argv = argv, .owner = config, .output = file, .has_session = 1
+	};
+	pid_t child;
+
+	memset(output, 0, PEM_SIZE);
+	return file >= 0 && vouch__program_start(&program, &child) == 0 &&
+	       vouch__program_end(child, vouch__deadline_in(OPENSSL_MS)) == 0 &&
+	       pread(file, output, PEM_SIZE - 1, 0) > 0;
+}
+
+static int path_beside(const char *file, const char *name, char path[PATH_MAX])
+{
+	return vouch__path_resolve(file, "..", path) &&
+	       vouch__path_resolve(path, name, path);
+}
+
+int vouch__pg_certificate_is_there(const char *beside)
+{
+	char path[PATH_MAX];
+
+	return path_beside(beside, VOUCH_PG_KEY, path) &&
+	       access(path, F_OK) == 0 &&
+	       path_beside(beside, VOUCH_PG_CERTIFICATE, path) &&
+	       access(path, F_OK) == 0;
+}
+
+int vouch__pg_certificate_is_vouchs(const char *path)
+{
+	VOUCH_OWNED_TEXT(text) = vouch__whole_read(path);
+
+	return text && vouch__starts_with(text, MARK);
+}
+
+/* A key on the curve P-256 makes the cheapest handshake that channel binding
+ * supports. */
+enum vouch_error_code
+vouch__pg_certificate_make(const struct vouch_config *config,
+			   const char *beside, struct vouch_error *error)
+{
+	char subject[VOUCH_NAME_SIZE + 8], pem[PEM_SIZE], *second;
+	char text[sizeof(MARK) + PEM_SIZE], key[PATH_MAX], path[PATH_MAX];
+
+	VOUCH_TRY(VOUCH_BUILD(subject, error, "/CN=%s", config->node));
+	if (!path_beside(beside, VOUCH_PG_KEY, key) ||
+	    !path_beside(beside, VOUCH_PG_CERTIFICATE, path) ||
+	    !openssl_run(config,
+			 VOUCH_LIST(OPENSSL, "req", "-x509", "-newkey", "ec",
+				    "-pkeyopt", "ec_paramgen_curve:P-256",
+				    "-nodes", "-days", "36500", "-subj",
+				    subject, "-keyout", "-"),
+			 pem) ||
+	    !(second = strstr(pem, "-----BEGIN CERTIFICATE")))
+		return vouch__error_set(
+			error, VOUCH_E_ENGINE,
+			"could not create a TLS certificate with " OPENSSL
+			". Check that the package openssl is installed");
+	VOUCH_TRY(VOUCH_BUILD(text, error, MARK "%s", second));
+	*second = '\0';
+	/* An interruption must not leave a certificate beside another's key. */
+	(void)unlink(path);
+	VOUCH_TRY(vouch__whole_write(&(struct vouch_whole_file){ .path = key,
+								 .text = pem,
+								 .mode = 0600 },
+				     error));
+	return vouch__whole_write(&(struct vouch_whole_file){ .path = path,
+							      .text = text,
+							      .mode = 0644 },
+				  error);
+}
+
+int vouch__pg_certificate_is_usable(const struct vouch_config *config,
+				    const char *certificate, const char *key)
+{
+	char path[PATH_MAX], of_certificate[PEM_SIZE], of_key[PEM_SIZE];
+	struct stat seen;
+
+	return vouch__path_resolve(config->pgdata, key, path) &&
+	       stat(path, &seen) == 0 &&
+	       (seen.st_uid == config->uid
+			? (seen.st_mode & 077) == 0
+			: seen.st_uid == 0 && (seen.st_mode & 037) == 0) &&
+	       openssl_run(config,
+			   VOUCH_LIST(OPENSSL, "pkey", "-pubout", "-passin",
+				      "pass:", "-in", path),
+			   of_key) &&
+	       vouch__path_resolve(config->pgdata, certificate, path) &&
+	       openssl_run(config,
+			   VOUCH_LIST(OPENSSL, "x509", "-noout", "-pubkey",
+				      "-in", path),
+			   of_certificate) &&
+	       strcmp(of_certificate, of_key) == 0;
+}

@@ -120,6 +120,31 @@ vouch__pg_plain_reload(const struct vouch_config *config,
 		       struct vouch_deadline deadline,
 		       struct vouch_error *error);
 
+/* --- The server's certificate --- */
+
+/*
+ * With sslmode=require, SCRAM binds each login to the server's certificate, so
+ * any certificate authenticates a member, and nobody checks its dates. A server
+ * without one gets a self-signed certificate. The two files lie beside
+ * postgresql.conf, so that a backup or an upgrade that carries the settings
+ * also carries the files that they name.
+ */
+#define VOUCH_PG_CERTIFICATE "vouch-server.crt"
+#define VOUCH_PG_KEY "vouch-server.key"
+#define VOUCH_PG_SSL_ON "ssl = 'on'\n"
+
+/* Returns true if PostgreSQL would start with these two files. */
+int vouch__pg_certificate_is_usable(const struct vouch_config *config,
+				    const char *certificate, const char *key);
+/* Returns true if both files exist in the directory of the file `beside`. */
+int vouch__pg_certificate_is_there(const char *beside);
+/* Creates or replaces both files in that directory. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_certificate_make(const struct vouch_config *config,
+			   const char *beside, struct vouch_error *error);
+/* Returns true if that function has written the certificate at `path`. */
+int vouch__pg_certificate_is_vouchs(const char *path);
+
 /* --- Roles: no password reaches the server, only its hash --- */
 
 enum { VOUCH_PG_PASSWORD_SIZE = 1000 };

@@ -18,6 +18,7 @@
 struct vouch_pg_refusal {
 	char state[VOUCH_PG_STATE_SIZE]; /* the server's SQLSTATE, or empty */
 	int password_missing; /* the server wanted one, and there was none */
+	int lacks_tls;	      /* the server runs with ssl = off */
 	int not_taken;	      /* nothing there took the connection in time */
 	int was_accepted;     /* something there did */
 };

@@ -278,6 +278,16 @@ void vouch__pg_refusal_explain(const struct vouch_config *config,
 			" because it has diverged (P6-S3). On %s, run: vouch "
 			"rejoin",
 			member->name);
+	else if (refusal->lacks_tls)
+		add(error,
+		    "set ssl = on in postgresql.conf on %s. See \"Turn "
+		    "on TLS\" in the manual",
+		    member->name);
+	else if (strstr(error->text, "could not find digest") != NULL)
+		add(error,
+		    "channel binding does not support the certificate "
+		    "of %s. Set sslmode=verify-full",
+		    member->name);
 	/* libpq says what was required of the server (pg_tls.c). */
 	else if (strstr(error->text, "\"!password\"") != NULL ||
 		 strstr(error->text, "channel binding") != NULL)

@@ -137,6 +137,8 @@ static enum vouch_error_code connect_to(const struct pairs *pairs,
 	if (code != VOUCH_OK) {
 		refusal->not_taken = code == VOUCH_E_TIMEOUT &&
 				     is_on_its_way(*connection);
+		refusal->lacks_tls = strstr(PQerrorMessage(*connection),
+					    "does not support SSL") != NULL;
 		refusal->password_missing =
 			PQconnectionNeedsPassword(*connection);
 		PQfinish(*connection);
@@ -363,7 +365,8 @@ vouch__pg_connect_ordinary(const struct vouch_config *config,
 
 	/* A server that rejects the login may be a running primary. */
 	if (code != VOUCH_OK &&
-	    (refusal.password_missing || vouch__starts_with(refusal.state, "28")))
+	    (refusal.password_missing || refusal.lacks_tls ||
+	     vouch__starts_with(refusal.state, "28")))
 		return VOUCH_E_PERMISSION;
 	return code != VOUCH_OK && is_full(refusal.state) ? VOUCH_E_BUSY : code;
 }
@@ -445,7 +448,7 @@ vouch__pg_connect_member(const struct vouch_config *config,
 }
 
 /* Here the client ends the talk, so that the server gives no code. It has asked
- * for a password, or shown a certificate: it runs. */
+ * for a password, declined TLS, or shown a certificate: it runs. */
 static int is_left_by_client(const struct vouch_config *config,
 			     const struct vouch_member *member,
 			     const struct vouch_pg_refusal *refusal,
@@ -454,7 +457,7 @@ static int is_left_by_client(const struct vouch_config *config,
 {
 	char why[VOUCH_TEXT_SIZE] = "";
 
-	if (refusal->password_missing)
+	if (refusal->password_missing || refusal->lacks_tls)
 		return 1;
 	if (error->code == VOUCH_E_ENGINE && vouch__pg_tls_verifies(config))
 		vouch__pg_certificate_explain(config, member, deadline, why,

@@ -11,46 +11,33 @@
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/datadir/datadir.h"
 
-/* The libpq that a program is linked with: which option it knows. */
-enum libpq { KNOWS_NEITHER, KNOWS_CHANNEL_BINDING, KNOWS_REQUIRE_AUTH };
+#define NO_FILE "/nonexistent/vouch"
 
-static int is_known(const char *pair)
+/* Returns true if this program's libpq knows the option require_auth. */
+static int own_libpq_is_16(void)
 {
-	PQconninfoOption *options = PQconninfoParse(pair, NULL);
+	PQconninfoOption *options = PQconninfoParse("require_auth=none", NULL);
 
 	PQconninfoFree(options);
 	return options != NULL;
 }
 
-static enum libpq libpq_own(void)
-{
-	if (is_known("require_auth=none"))
-		return KNOWS_REQUIRE_AUTH;
-	return is_known("channel_binding=prefer") ? KNOWS_CHANNEL_BINDING
-						  : KNOWS_NEITHER;
-}
-
 /* Some distributions give every version of PostgreSQL a libpq of its own,
  * beside its programs. The last number of the file's name is PostgreSQL's
  * version; an option that a libpq does not know would end every connection. */
-static enum libpq libpq_of_programs(const struct vouch_config *config)
+static int programs_libpq_is_16(const struct vouch_config *config)
 {
 	char path[VOUCH_PATH_SIZE + 32], file[PATH_MAX];
 	const char *version;
 	ssize_t length;
-	long number;
 
 	VOUCH_PG_JOIN(path, config->bindir, "/../lib/libpq.so.5");
 	if (access(path, F_OK) != 0)
-		return libpq_own();
+		return own_libpq_is_16();
 	length = readlink(path, file, sizeof(file) - 1);
 	file[length > 0 ? length : 0] = '\0';
 	version = strstr(file, "libpq.so.5.");
-	number =
-		version ? strtol(version + strlen("libpq.so.5."), NULL, 10) : 0;
-	if (number >= 16)
-		return KNOWS_REQUIRE_AUTH;
-	return number >= 13 ? KNOWS_CHANNEL_BINDING : KNOWS_NEITHER;
+	return version && atoi(version + strlen("libpq.so.5.")) >= 16;
 }
 
 int vouch__pg_tls_verifies(const struct vouch_config *config)
@@ -67,27 +54,35 @@ static void add(struct vouch_pg_tls *tls, const char *key, const char *value)
 	tls->count++;
 }
 
-/*
- * Without require_auth only channel binding keeps a password from a server that
- * asks for it in clear text. It needs TLS and a password, so it is required
- * only if the configuration has both.
- */
-static void make(const struct vouch_config *config, enum libpq libpq,
+/* Channel binding proves that the server at the other end of the TLS connection
+ * knows the role's password hash. It needs TLS and a password. */
+static int binds_channel(const struct vouch_config *config)
+{
+	return strcmp(config->sslmode, "require") == 0 &&
+	       config->passfile[0] != '\0' && config->sslcert[0] == '\0';
+}
+
+/* If the system user had a ~/.postgresql/root.crt, as for a subscription, libpq
+ * would verify the members' self-signed certificates against it. */
+static const char *authority_of(const struct vouch_config *config)
+{
+	return binds_channel(config) && config->sslrootcert[0] == '\0'
+		       ? NO_FILE
+		       : config->sslrootcert;
+}
+
+static void make(const struct vouch_config *config, int knows_require_auth,
 		 struct vouch_pg_tls *tls)
 {
 	tls->count = 0;
 	add(tls, "sslmode", config->sslmode);
-	add(tls, "sslrootcert", config->sslrootcert);
+	add(tls, "sslrootcert", authority_of(config));
 	add(tls, "sslcert", config->sslcert);
 	add(tls, "sslkey", config->sslkey);
-	if (vouch__pg_tls_verifies(config))
-		return;
-	if (libpq == KNOWS_REQUIRE_AUTH)
-		add(tls, "require_auth", "!password");
-	else if (libpq == KNOWS_CHANNEL_BINDING &&
-		 strcmp(config->sslmode, "require") == 0 &&
-		 config->passfile[0] != '\0' && config->sslcert[0] == '\0')
+	if (binds_channel(config))
 		add(tls, "channel_binding", "require");
+	else if (knows_require_auth && !vouch__pg_tls_verifies(config))
+		add(tls, "require_auth", "!password");
 }
 
 /* libpq uses HOME, and fails if it is denied access to a file there. */
@@ -109,7 +104,7 @@ static void files_add(const struct vouch_config *config,
 	} defaults[VOUCH_PG_TLS_FILES] = {
 		{ "passfile", "PGPASSFILE", ".pgpass", config->passfile },
 		{ "sslrootcert", "PGSSLROOTCERT", ".postgresql/root.crt",
-		  config->sslrootcert },
+		  authority_of(config) },
 		{ "sslcert", "PGSSLCERT", ".postgresql/postgresql.crt",
 		  config->sslcert },
 		{ "sslkey", "PGSSLKEY", ".postgresql/postgresql.key",
@@ -130,7 +125,7 @@ static void files_add(const struct vouch_config *config,
 		 * caller's. */
 		if (!VOUCH_FITS(tls->files[i], "%s/%s", found->pw_dir,
 				defaults[i].file))
-			VOUCH_COPY(tls->files[i], "/nonexistent/vouch");
+			VOUCH_COPY(tls->files[i], NO_FILE);
 		add(tls, defaults[i].key, tls->files[i]);
 	}
 }
@@ -138,7 +133,7 @@ static void files_add(const struct vouch_config *config,
 void vouch__pg_tls_own(const struct vouch_config *config,
 		       struct vouch_pg_tls *tls)
 {
-	make(config, libpq_own(), tls);
+	make(config, own_libpq_is_16(), tls);
 	if (has_other_home())
 		files_add(config, tls);
 }
@@ -147,7 +142,7 @@ void vouch__pg_tls_put(const struct vouch_config *config, FILE *out)
 {
 	struct vouch_pg_tls tls;
 
-	make(config, libpq_of_programs(config), &tls);
+	make(config, programs_libpq_is_16(config), &tls);
 	for (int i = 0; i < tls.count; i++) {
 		fprintf(out, " %s='", tls.keys[i]);
 		for (const char *at = tls.values[i]; *at != '\0'; at++) {
@@ -181,7 +176,7 @@ void vouch__pg_tls_put_lines(const struct vouch_config *config, FILE *out)
 {
 	struct vouch_pg_tls tls;
 
-	make(config, libpq_of_programs(config), &tls);
+	make(config, programs_libpq_is_16(config), &tls);
 	for (int i = 0; i < tls.count; i++)
 		fprintf(out, "%s=%s\n", tls.keys[i], tls.values[i]);
 }
@@ -317,7 +312,7 @@ static int tls_wait(PGconn *connection, struct vouch_deadline deadline)
  * for none with this sslmode. */
 static PGconn *handshake_begin(const struct vouch_member *member)
 {
-	static const char nothing[] = "/nonexistent/vouch";
+	static const char nothing[] = NO_FILE;
 	char port[8];
 	const char *const keys[] = { "host",	    "port",    "sslmode",
 				     "sslrootcert", "sslcert", "sslkey",
