@@ -160,14 +160,18 @@ def slots(report):
         fallen_behind(report, it, node, next(n for n in NODES if n != node))
 
 
+def is_primary(it, node):
+    return it.sql(node, "select pg_is_in_recovery()") == "f"
+
+
 def stranded(report, it):
     it.sql("n1", "select pg_create_logical_replication_slot('cdc', 'test_decoding')")
     for node in ("n1", "n2"):
         done = it.on(node, "vouch", "--yes", "switchover", "n2", check=False, timeout=150)
-        report.check("on %s, --yes does not strand a logical slot" % node, done.returncode == 1 and it.promoted() == "n1" and
+        report.check("on %s, --yes does not strand a logical slot" % node, done.returncode == 1 and is_primary(it, "n1") and
                      "--discard=replication-slots" in done.stderr, done.stdout + done.stderr)
     it.on("n1", "vouch", "--yes", "restart", timeout=300)
-    report.check("a restart keeps the slot", it.promoted() == "n1" and has_slot(it, "n1", "cdc"))
+    report.check("a restart keeps the slot", is_primary(it, "n1") and has_slot(it, "n1", "cdc"))
     it.on("n1", "vouch", "--yes", "switchover", "n2", "--discard=replication-slots", timeout=150)
     it.sql("n2", "create table t (a int); alter table t alter a set default 0")
     it.sql("n2", "vacuum pg_attribute")
@@ -189,7 +193,7 @@ def small_disk(report):
         ban(it, "n1")
         for _ in range(64):
             it.sql("n2", "set synchronous_commit = local; select pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal(), pg_sleep(1)")
-        report.check("an absent standby does not fill a small disk", it.sql("n2", "select pg_is_in_recovery()") == "f" and
+        report.check("an absent standby does not fill a small disk", is_primary(it, "n2") and
                      not has_slot(it, "n2", "vouch_n1"), it.on("n2", "df", "/var/lib/postgresql").stdout)
 
 
