@@ -69,7 +69,7 @@ def present(report, it, ansible):
     report.check("ansible: a wrong parameter fails in vouch's words", "such as 4GB" in ansible.logs[-1], ansible.logs[-1][-1500:])
     report.check("ansible: one run, and the loss of the primary is survived", ansible.play() == NODES and it.becomes(lambda: survives(it)))
     report.check("ansible: n3 has the data, the parameter and the password", it.sql("n3", "table mine") == "1" and
-                 "slot_keep=2GB" in it.on("n3", "cat", "/var/lib/vouch/pgsql.started").stdout and
+                 'slot_keep="2GB"' in it.on("n3", "cat", "/var/lib/vouch/pgsql.started").stdout and
                  SECRET in it.on("n3", "cat", "/etc/vouch/passfile").stdout)
     report.check("ansible: each server has loaded the server module",
                  all("vouch" in it.sql(node, "show shared_preload_libraries") for node in NODES))

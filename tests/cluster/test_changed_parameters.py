@@ -90,7 +90,7 @@ def parameters(report: Report) -> None:
         another_role(it, report)
         it.on("n1", *RESOURCE, "--set-parameter", "slot_keep", "--parameter-value", "2GB")
         report.check("slot_keep=2GB: the servers take it", it.becomes(lambda: all(
-            "slot_keep=2GB" in it.on(node, "cat", "/var/lib/vouch/pgsql.started").stdout for node in NODES) and it.promoted() == "n1") and
+            'slot_keep="2GB"' in it.on(node, "cat", "/var/lib/vouch/pgsql.started").stdout for node in NODES) and it.promoted() == "n1") and
                      writes(it), shown(it))
         it.run("workload", "stop")
         done = it.run("verify", check=False)

@@ -43,7 +43,7 @@ def short_of_log(it):
     """As little log as the README allows is kept, by the resource's own parameter where it is ours to keep."""
     it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "slot_keep", "--parameter-value", "32MB")
     it.wait_for("all servers have the new bound", lambda: all(
-        "slot_keep=32MB" in it.on(n, "cat", "/var/lib/vouch/pgsql.started").stdout for n in NODES), 120)
+        'slot_keep="32MB"' in it.on(n, "cat", "/var/lib/vouch/pgsql.started").stdout for n in NODES), 120)
     node = ready(it)
     for n in NODES:
         it.sql(n, "alter system set wal_keep_size = '32MB'")
