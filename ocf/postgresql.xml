@@ -177,9 +177,9 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <shortdesc lang="en">Timeout for querying a member</shortdesc>
 <content type="string" default="3s"/>
 </parameter>
-<parameter name="slot_keep" required="0">
-<longdesc lang="en">The maximum amount of WAL that a replication slot may retain, on the primary and on standbys. A slot that falls further behind is invalidated. The limit applies to the slots of the members and to all other slots, such as those of logical subscribers. If this parameter is not set, max_slot_wal_keep_size in the PostgreSQL configuration applies. If neither is set, the limit is 4GB, unless the server already has slots of other clients and no limit.</longdesc>
-<shortdesc lang="en">Maximum WAL retained by a replication slot</shortdesc>
+<parameter name="slot_keep" required="0" reloadable="1">
+<longdesc lang="en">The maximum amount of WAL that one of vouch's replication slots may retain, on the primary and on standbys. The monitor drops a slot that falls further behind. If this parameter is not set, a larger max_slot_wal_keep_size applies, and a slot retains no more WAL than the disk still has room for.</longdesc>
+<shortdesc lang="en">Maximum WAL retained for a standby</shortdesc>
 <content type="string" default="4GB"/>
 </parameter>
 </parameters>

@@ -51,6 +51,7 @@ static const struct at_reload {
 	{ "asynchronous_writers", 0, NULL },
 	{ "logical_consumers", 0, NULL },
 	{ "probe_timeout", 0, NULL },
+	{ "slot_keep", 0, NULL },
 	{ "database", 1, NULL },
 	{ "repl_user", 1, NULL },
 	{ "passfile", 1, NULL },
