@@ -131,38 +131,42 @@ def crash(it: Lab) -> tuple[str, str]:
 
 def degraded(report: Report) -> None:
     with lab("smd", "--frugal", "--nodes", "2", "--server-module", "on") as it:
-        for node in NODES:
-            it.run("module", "hide", node)
-        texts = crash(it)
-        report.check("history and explain report no exception", all("module was" not in text and "may be lost" not in text for text in texts), texts)
+        it.run("module", "hide", "n2")
+        run(it, "vouch restart n2")
         for node in NODES:
             text = output(it, node, "status")
-            report.check(node + " reports the degraded primary, and claims no guarantee", "is degraded" in text and INSTALL in text and
-                         GUARANTEE not in text and "without data loss" not in text, text)
-        history, explanation = crash(it)
-        report.check("they claim less after a degraded epoch", "was not active" in history and "no data loss" not in history and
-                     "module was not active" in explanation, (history, explanation))
-        for node in NODES:
-            it.run("module", "restore", node)
-        run(it, advice(output(it, "n1", "status"), "vouch restart"))
+            report.check(node + " reports the degraded standby, and promises no failover",
+                         "without the server module" in text and "without data loss" not in text, text)
+        text = " ".join(output(it, "n2", "doctor").split())
+        report.check("doctor advises another build", INSTALL in text, text)
+        it.run("module", "restore", "n2")
+        run(it, advice(output(it, "n2", "doctor"), "vouch restart"))
         report.check("the printed command repairs the server", states(it) == ["active"] * 2, module(it))
+        run(it, commands("server-module.md", "Turn the module off or on")[0].splitlines()[0])
+        it.run("wait", "idle")
+        texts = crash(it)
+        report.check("history and explain report no exception", all("module was" not in text and "may be lost" not in text for text in texts), texts)
+        history, explanation = crash(it)
+        report.check("they claim less after an epoch without the module", "was not active" in history and "no data loss" not in history and
+                     "module was not active" in explanation, (history, explanation))
 
 
 def existing_cluster(report: Report) -> None:
     with lab("sme", "--frugal", "--nodes", "2", "--server-module", "off") as it:
         scripted(it, "n1", "setup")
-        report.check("setup leaves an existing cluster without the module", not module(it)["requested"] and states(it) == ["off"] * 2)
+        report.check("setup keeps server_module=off", not module(it)["requested"] and states(it) == ["off"] * 2)
         check, = (one for one in json.loads(fed(it, "n1", "doctor", "--output-as=json").stdout) if one["check"] == "server-module")
-        request, restart = commands("server-module.md", "Turn the module on")[0].splitlines()
-        report.check("doctor passes, and recommends the manual's commands",
-                     check["outcome"] == "ok" and advice(check["mend"], "crm_resource") == f"{request} && {restart}", check)
+        request, restart = advice(check["mend"], "crm_resource").split(" && ")
+        report.check("doctor passes, and recommends the module", check["outcome"] == "ok" and restart == "vouch restart", check)
         run(it, request)
         text = output(it, "n2", "status")
         report.check("status reports the pending restart", advice(text, "vouch restart") == restart and GUARANTEE not in text, text)
         run(it, restart)
-        report.check("the manual's commands turn the module on", states(it) == ["active"] * 2, module(it))
-        run(it, commands("server-module.md", "Turn the module off")[0])
+        report.check("the printed commands turn the module on", states(it) == ["active"] * 2, module(it))
+        run(it, commands("server-module.md", "Turn the module off or on")[0])
         report.check("the manual's commands turn the module off", states(it) == ["off"] * 2, module(it))
+        run(it, "crm_resource --resource pgsql --delete-parameter server_module && vouch restart")
+        report.check("deleting the parameter turns the module on", states(it) == ["active"] * 2, module(it))
 
 
 def upgrade(report: Report) -> None:
