@@ -151,7 +151,8 @@ static bool on_output_check(void)
 	return held_message || next.is_send_pending();
 }
 
-/* Nothing wakes a process that does not stream, so its first pauses are short. */
+/* Nothing wakes a process that does not stream, so its first pauses are short.
+ */
 static void position_await(XLogRecPtr lsn)
 {
 	for (int ms = 1; !is_acknowledged(lsn); ms = Min(ms + 1, POLL_MS)) {

@@ -223,9 +223,10 @@ int detect_logical_consumers(struct detection *it)
 	if (!it->snapshot->config->holds_consumers) {
 		parameter_advise(it->snapshot, "logical_consumers", "wait",
 				 advice);
-		say(it, "logical consumers are unprotected: with "
-			"logical_consumers=allow, a failover can lose rows that "
-			"they have received, or stall them");
+		say(it,
+		    "logical consumers are unprotected: with "
+		    "logical_consumers=allow, a failover can lose rows that "
+		    "they have received, or stall them");
 		fix(it, "To protect them, %s", advice);
 	} else if (primary_module(it->snapshot)->holds_consumers &&
 		   detect_commits_hang(it)) {
