@@ -525,9 +525,10 @@ const struct cli_command cli_commands[] = {
 			"While two other nodes have complete copies, pg_rewind "
 			"works in place. Otherwise "
 			"the old data directory stays until the new one is "
-			"complete. If there is no room for both, the plan "
-			"warns of that, and the old one is overwritten. After "
-			"an interruption, run the command again.\n\n"
+			"complete. Without room for both, the old one is "
+			"overwritten. Unless a standby or --keep has another "
+			"copy, that needs --discard=directories. After an "
+			"interruption, run the command again.\n\n"
 			"A WAL directory or tablespace outside the data "
 			"directory keeps its location. Re-cloning is refused "
 			"if those locations contain other files.",
@@ -888,7 +889,7 @@ const struct cli_option cli_table[] = {
 			"Meanwhile the nodes' fence devices are unmanaged, so "
 			"that Pacemaker does not restart a dead device on each "
 			"node. They can still fence. The command asks for "
-			"confirmation only in a terminal. After an "
+			"confirmation, so a script needs --yes. After an "
 			"interruption, run it again.",
 		FLAG(fenced),
 	},
