@@ -83,10 +83,11 @@ static void entries_take(struct rejoin_run *it, const char *directory)
 			continue;
 		if (vouch__pg_knows_entries(name))
 			entries_take(it, name);
-		else if (directory[0] ? vouch__pg_is_foreign(name) &&
-						!stays_in_place(it, name)
-				      : !layout_is_data(name) &&
-						strcmp(name, "pg_stat_tmp") != 0)
+		else if (directory[0]
+				 ? vouch__pg_is_foreign(name) &&
+					   !stays_in_place(it, name)
+				 : !layout_is_data(name) &&
+					   strcmp(name, "pg_stat_tmp") != 0)
 			entry_take(it, name);
 	}
 }

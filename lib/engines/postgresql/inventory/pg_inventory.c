@@ -161,10 +161,10 @@ static enum vouch_error_code clients_collect(struct vouch_collection *it)
 				   it->deadline, &result, it->error));
 	for (int row = 0; row < PQntuples(result); row++)
 		if (!is_member(it->config, PQgetvalue(result, row, 0)))
-			vouch__inventory_add(
-				it->inventory, VOUCH_ITEM_SYNC_CLIENT,
-				PQgetvalue(result, row, 0), NULL,
-				PQgetvalue(result, row, 1));
+			vouch__inventory_add(it->inventory,
+					     VOUCH_ITEM_SYNC_CLIENT,
+					     PQgetvalue(result, row, 0), NULL,
+					     PQgetvalue(result, row, 1));
 	it->inventory->is_listed[VOUCH_ITEM_SYNC_CLIENT] = 1;
 	return VOUCH_OK;
 }
