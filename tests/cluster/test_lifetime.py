@@ -115,7 +115,7 @@ def old(report):
                      sum(name.endswith(".history") for name in left) == 65 and "00000708.history" in left and
                      "%08X.history" % timeline_of(it, "n1") in left and "00000709.history.done" not in left, left)
         # No fencing proves anything before the standbys have seen the fencer's history.
-        it.wait_for("a standby could take over", lambda: "can take over with" in it.on("n2", "vouch", "status").stdout)
+        it.wait_for("a standby could take over", lambda: "can take over" in it.on("n2", "vouch", "status").stdout)
         it.on("n1", "nft", "add table inet test; add chain inet test out { type filter hook output priority 0; }; "
                            "add rule inet test out tcp sport 5432 drop")
         it.sql("n1", "set synchronous_commit = local; insert into kept select generate_series(1000, 30000)")
@@ -246,7 +246,7 @@ def loop(report):
 def at_once(report):
     """Without the refusal the second promotion is cut off as well, and rule 420 vetoes a server with two such timelines."""
     with lab("la", "--frugal") as it:
-        it.wait_for("a standby could take over", lambda: "can take over with" in it.on("n2", "vouch", "status").stdout)
+        it.wait_for("a standby could take over", lambda: "can take over" in it.on("n2", "vouch", "status").stdout)
         it.sql("n1", "create table kept as select generate_series(1, 100) n")
         it.on("n1", "crm_standby", "--node", "n3", "--update", "on")
         it.on("n2", "chown", "postgres", HOME)
@@ -260,7 +260,7 @@ def at_once(report):
 def starved(report):
     """If n3 read that WAL after the promotion, it would pass the fork, and stay in the state `startup` for ever."""
     with lab("lv", "--frugal") as it:
-        it.wait_for("a standby could take over", lambda: "can take over with" in it.on("n2", "vouch", "status").stdout)
+        it.wait_for("a standby could take over", lambda: "can take over" in it.on("n2", "vouch", "status").stdout)
         it.sql("n1", "create table kept as select generate_series(1, 100) n")
         it.wait_for("both standbys have the table", lambda: all(it.sql(one, "select count(*) from kept") for one in NODES))
         it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n3")

@@ -74,7 +74,7 @@ def recorded(it, report, what, exception, names):
 
 
 def claims(report):
-    with lab("lc", "--frugal", "--nodes", "2") as it:
+    with lab("lc", "--frugal", "--nodes", "2", "--server-module", "on") as it:
         settle(it)
         it.sql(it.promoted(), "create database app")
         crash(it)
