@@ -540,6 +540,7 @@ static const char *doubt_of(struct vouch_context *context,
 		return "is connected, but its WAL position does not advance";
 	/* Its startup process may hang, and then it cannot disconnect. */
 	if (facts->heard[i] == VOUCH_NO && !facts->relayed_by[i][0] &&
+	    !snapshot->delays[i].setting[0] &&
 	    !vouch__list_has(facts->reports[i].unreached, " ",
 			     vouch__facts_name(facts, primary)))
 		return "is not streaming, although it reaches the primary";

@@ -594,9 +594,8 @@ enum vouch_error_code vouch__primary_keep(struct vouch_context *context,
 	return vouch__primary_follow(context, member->name, deadline, error);
 }
 
-/* After its start, a standby reports the end of its WAL only when replay has
- * reached that end. The next promotion needs that position, so a delayed standby
- * publishes it when it is set to follow nobody (P6-F3). */
+/* The next promotion needs the end of this standby's WAL, and its epoch. A
+ * delayed standby publishes both when it is set to follow nobody (P6-F3). */
 static enum vouch_error_code delay_review(struct vouch_context *context,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
@@ -611,7 +610,8 @@ static enum vouch_error_code delay_review(struct vouch_context *context,
 	    !context->engine->is_delayed(config, deadline) ||
 	    context->engine->probe(config, self, deadline, own,
 				   VOUCH_IGNORED) != VOUCH_OK ||
-	    own->log_exhausted != VOUCH_NO)
+	    (own->log_exhausted != VOUCH_NO &&
+	     own->timeline == own->epoch_timeline))
 		return VOUCH_OK;
 	return context->engine->follow(config, NULL, deadline,
 				       context->progress, error);

@@ -118,13 +118,15 @@ static void refusal_end(void)
 }
 
 /* A delayed standby acknowledges nothing until it has replayed the former
- * timeline (add-or-remove-nodes.md, "Set up a delayed standby"). */
+ * timeline, and after a start its own WAL (add-or-remove-nodes.md,
+ * "Set up a delayed standby"). */
 static void delays_remove(const struct pg_server *primary)
 {
 	VOUCH_EACH (server, pg_servers, sim_node_count) {
-		if (!server->data.delay_ms || !server->run.receiver.session ||
-		    server->data.replayed->timeline ==
-			    primary->data.written->timeline)
+		if (!server->data.delay_ms || server->run.phase != PG_STANDBY ||
+		    (server->run.received &&
+		     server->data.replayed->timeline ==
+			     primary->data.written->timeline))
 			continue;
 		sim_count("exception: a delayed standby blocked commits");
 		server->data.delay_ms = 0;

@@ -58,6 +58,17 @@ int pg_is_held(const struct pg_server *server)
 		(server->data.delay_ms && !server->data.is_delay_suspended));
 }
 
+const struct pg_row *pg_epoch_shown(const struct pg_server *server)
+{
+	const struct pg_record *last = server->data.replayed;
+	const struct pg_record *published = server->run.published;
+
+	if (published && published->timeline == last->timeline &&
+	    published->end > last->end)
+		last = published;
+	return pg_row_find(last, PG_EPOCHS, SIM_NO_NODE);
+}
+
 void pg_replay_finish(struct pg_server *server, struct vouch_deadline deadline)
 {
 	const struct pg_directory *data = &server->data;
@@ -119,7 +130,7 @@ static enum vouch_error_code follow(const struct vouch_config *config,
 	VOUCH_TRY(disconnect(config, 1, deadline, error));
 	server->data.reserved = 0;
 	if (server->run.phase == PG_STANDBY && pg_is_held(server))
-		server->run.has_published_end = 1;
+		server->run.published = server->data.flushed;
 	pg_replay_finish(server,
 			 vouch__deadline_within(deadline, 3 * PATIENCE_MS));
 	return VOUCH_OK;

@@ -39,7 +39,7 @@ static void probe_fill(const struct pg_server *server,
 	it->timeline = last->timeline->number;
 	it->history_count = pg_history_list(last->timeline, it->history);
 	it->received_lsn = run->phase == PG_STANDBY ? run->received : last->end;
-	if (it->received_lsn == 0 && run->has_published_end &&
+	if (it->received_lsn == 0 && run->published &&
 	    server->data.flushed->timeline == last->timeline)
 		it->received_lsn = server->data.flushed->end;
 	it->replayed_lsn = last->end;
@@ -114,6 +114,7 @@ static enum vouch_error_code probe(const struct vouch_config *config,
 		vouch__deadline_within(deadline, config->probe_timeout_ms),
 		&session, error);
 	const struct pg_server *server = session.server;
+	const struct pg_row *row;
 
 	memset(it, 0, sizeof(*it));
 	if (strcmp(member->name, config->node) == 0 &&
@@ -135,6 +136,12 @@ static enum vouch_error_code probe(const struct vouch_config *config,
 					"%s is switching to a new timeline",
 					member->name);
 	probe_fill(server, server->data.replayed, it);
+	row = pg_epoch_shown(server);
+	if (server->node != sim_here() && server->run.published &&
+	    it->in_recovery == VOUCH_YES && row && row->timeline == it->timeline) {
+		it->epoch = row->epoch;
+		it->epoch_timeline = row->timeline;
+	}
 	return VOUCH_OK;
 }
 

@@ -194,8 +194,7 @@ static enum vouch_error_code epoch_observe(const struct vouch_config *config,
 		"engine.epoch_observe", member,
 		vouch__deadline_within(deadline, config->probe_timeout_ms),
 		&session, error));
-	row = pg_row_find(session.server->data.replayed, PG_EPOCHS,
-			  SIM_NO_NODE);
+	row = pg_epoch_shown(session.server);
 	if (!row)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"relation vouch.epoch does not exist");

@@ -164,7 +164,7 @@ struct pg_run {
 	/* The kernel shows only the second kind of hang. */
 	enum { PG_RESPONSIVE, PG_DEADLOCKED, PG_SUSPENDED } hang;
 	int is_manual, is_full, is_replay_paused, is_starved;
-	int has_published_end; /* through vouch.wal_end() */
+	const struct pg_record *published; /* through vouch.wal_end() */
 	int has_checksum_failure;
 	int64_t replay_at, connect_at, promote_at, stop_at; /* 0: not due */
 	uint64_t received; /* 0 until the local WAL has been replayed */
@@ -283,6 +283,8 @@ enum vouch_error_code pg_commit_await(const struct pg_session *session,
 /* Releases a claim or a turn of the calling process. It may be NULL. */
 void pg_lock_release(void *lock);
 /* Ends a pause or a delay of replay, and gives replay some time. */
+/* Returns the newest epoch row that other members can see on that server. */
+const struct pg_row *pg_epoch_shown(const struct pg_server *server);
 int pg_is_held(const struct pg_server *server);
 void pg_replay_finish(struct pg_server *server, struct vouch_deadline deadline);
 /* Names that member, or nobody, in the service file. */

@@ -8,6 +8,7 @@
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/replication/replay.h"
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/wal/wal.h"
 
@@ -260,14 +261,19 @@ enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
 	static const char sql[] = "SELECT epoch, holder, incarnation FROM "
 				  "vouch.epoch ORDER BY epoch DESC LIMIT 1";
 
-	if (epoch_query(config, member, sql, deadline, epoch, error) ==
+	if (epoch_query(config, member, sql, deadline, epoch, error) !=
 	    VOUCH_OK)
-		return VOUCH_OK;
-	return epoch_query(
-		config, member,
-		"SELECT epoch, holder, incarnation FROM " VOUCH_PG_SPARE_EPOCH
-		" e",
-		deadline, epoch, error);
+		VOUCH_TRY(epoch_query(config, member,
+				      "SELECT epoch, holder, incarnation FROM "
+				      VOUCH_PG_SPARE_EPOCH " e",
+				      deadline, epoch, error));
+	if (member)
+		vouch__pg_wal_epoch_ask(
+			config, member,
+			vouch__deadline_within(deadline,
+					       config->probe_timeout_ms),
+			epoch);
+	return VOUCH_OK;
 }
 
 /* --- The seal --- */

@@ -333,7 +333,9 @@ static enum vouch_error_code ask(const struct vouch_config *config,
 	if (code == VOUCH_OK)
 		code = history_ask(member, connection, deadline, probe, error);
 	if (code == VOUCH_OK)
-		vouch__pg_wal_end_ask(connection, deadline, probe);
+		vouch__pg_wal_end_ask(connection,
+				      strcmp(member->name, config->node) == 0,
+				      deadline, probe);
 	return code;
 }
 

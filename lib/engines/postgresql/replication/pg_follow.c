@@ -26,6 +26,7 @@ enum {
 	SERVICE_ROOM = 4096,
 	LIST_ROOM = 16384,
 	PAUSE_MS = 10,
+	PUBLISH_MS = 500,
 	PATIENCE_MS = 1500
 };
 
@@ -299,15 +300,18 @@ enum vouch_answer vouch__pg_receives(const struct vouch_config *config,
 }
 
 /* A former primary that found its successor at its start has not been
- * through vouch__pg_follow(). */
-static void slots_leave(const struct vouch_config *config,
+ * through vouch__pg_follow(). A delayed standby may have a new epoch. */
+static void stream_review(const struct vouch_config *config,
 			struct vouch_deadline deadline)
 {
 	VOUCH_PG_POOLED(connection, config, NULL);
 
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
-				VOUCH_IGNORED) == VOUCH_OK)
-		vouch__pg_slots_leave(config, connection, deadline);
+				VOUCH_IGNORED) != VOUCH_OK)
+		return;
+	vouch__pg_slots_leave(config, connection, deadline);
+	vouch__pg_wal_end_publish(config, connection,
+				  vouch__deadline_within(deadline, PUBLISH_MS));
 }
 
 enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
@@ -334,7 +338,7 @@ enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 	if (heard != VOUCH_NO)
 		vouch__pg_failover_slots_renew(config, member, deadline);
 	if (heard == VOUCH_YES || unnamed)
-		slots_leave(config, deadline);
+		stream_review(config, deadline);
 	return unnamed ? vouch__pg_hears(config, member, config->node, deadline,
 					 error)
 		       : heard;

@@ -245,8 +245,7 @@ static int is_held(const struct vouch_config *config, PGconn *connection,
 {
 	return vouch__pg_select_answer(connection,
 				       "SELECT pg_is_in_recovery() AND "
-				       "(current_setting('" DELAY
-				       "') <> '0' OR " IS_PAUSED ")",
+				       "(" VOUCH_PG_IS_REPLAY_HELD ")",
 				       deadline, VOUCH_IGNORED) == VOUCH_YES &&
 	       !is_starved(config, connection, deadline) &&
 	       !lacks_last_segment(connection, deadline);

@@ -19,6 +19,10 @@
 	" lpad(to_hex(b >> 32), 8, '0') ||"                                    \
 	" lpad(to_hex((b & 4294967295) / bytes_per_wal_segment), 8, '0')"
 
+#define VOUCH_PG_IS_REPLAY_HELD                                                \
+	"current_setting('recovery_min_apply_delay') <> '0' OR"                \
+	" pg_get_wal_replay_pause_state() <> 'not paused'"
+
 /* --- pg_replay.c --- */
 
 VOUCH_PG_IMPLEMENTS(held_observe) vouch__pg_held_observe;
@@ -47,12 +51,18 @@ vouch__pg_replay_conflict_end(PGconn *connection,
 void vouch__pg_wal_end_offer(const struct vouch_config *config,
 			     PGconn *connection,
 			     struct vouch_deadline deadline);
-/* Publishes the end of this node's WAL, if held replay hides that position. */
+/* Publishes what held replay hides of this node's WAL, if anything. */
 void vouch__pg_wal_end_publish(const struct vouch_config *config,
 			       PGconn *connection,
 			       struct vouch_deadline deadline);
-/* Completes the probe of a standby that has published that position. */
-void vouch__pg_wal_end_ask(PGconn *connection, struct vouch_deadline deadline,
+/* These complete a standby's responses by what that standby has published. This
+ * node's own epoch must match its records, and so stays the replayed one. */
+void vouch__pg_wal_end_ask(PGconn *connection, int is_own,
+			   struct vouch_deadline deadline,
 			   struct vouch_probe *probe);
+void vouch__pg_wal_epoch_ask(const struct vouch_config *config,
+			     const struct vouch_member *member,
+			     struct vouch_deadline deadline,
+			     struct vouch_epoch *epoch);
 
 #endif
