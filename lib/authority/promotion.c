@@ -5,10 +5,10 @@
  */
 #include "authority/promotion.h"
 
-#include "authority/held_replay.h"
 #include "authority/policy.h"
 #include "authority/promotion_run.h"
 #include "common/os/processes.h"
+#include "evidence/held_replay.h"
 #include "kernel/rules.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/fencing_snapshot.h"

@@ -2,9 +2,9 @@
 /* Measures a data loss, and has an operator accept it. */
 #include "commands/data_loss.h"
 
-#include "authority/held_replay.h"
 #include "commands/members.h"
 #include "evidence/collect.h"
+#include "evidence/held_replay.h"
 #include "kernel/decide.h"
 #include "records/authority/operator_records.h"
 #include "standby/standby.h"

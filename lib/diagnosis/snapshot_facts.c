@@ -7,10 +7,10 @@
 
 #include <time.h>
 
-#include "authority/held_replay.h"
 #include "authority/pause.h"
 #include "common/privilege.h"
 #include "engines/postgresql/unprivileged.h"
+#include "evidence/held_replay.h"
 #include "kernel/decide.h"
 #include "kernel/scratch.h"
 #include "records/authority/module_requirement.h"

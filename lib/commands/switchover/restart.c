@@ -19,6 +19,7 @@
 #include "commands/progress_wait.h"
 #include "commands/steps.h"
 #include "engines/engine_admin.h"
+#include "engines/postgresql/unprivileged.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
 #include "records/peers/peer_positions.h"

@@ -79,12 +79,12 @@ void vouch__pg_wal_end_publish(const struct vouch_config *config,
 		return;
 	has_row = files->records.epoch_count > 0 && row->epoch == own->epoch &&
 		  own->epoch_timeline == own->timeline;
-	/* After an error nothing is known, and the agent retries. */
 	if (VOUCH_FITS(text, "%s %" PRIu32 " %" PRIu64 " %" PRIu64 " %s %s",
 		       PQgetvalue(started, 0, 0), own->timeline,
 		       own->received_lsn, has_row ? own->epoch : 0,
 		       has_row ? config->members[row->holder].name : "",
 		       row->incarnation))
+		/* After an error the agent retries. */
 		(void)!vouch__pg_file_replace(config, FILE_NAME, text, &error);
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-#include "authority/held_replay.h"
+#include "evidence/held_replay.h"
 
 static enum vouch_error_code probe_replayed(const struct vouch_config *config,
 					    const struct vouch_member *member,

@@ -5,8 +5,8 @@
  * describes the candidate as it will be after replay. A permit from that
  * evidence only releases replay, and the promotion then collects again (P6-S3).
  */
-#ifndef VOUCH_AUTHORITY_HELD_REPLAY_H
-#define VOUCH_AUTHORITY_HELD_REPLAY_H
+#ifndef VOUCH_EVIDENCE_HELD_REPLAY_H
+#define VOUCH_EVIDENCE_HELD_REPLAY_H
 
 #include "evidence/collect.h"
 
