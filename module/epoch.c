@@ -99,7 +99,8 @@ static bool worker_is_due(const struct epoch *epoch, TimestampTz now)
 	const bool is_late =
 		TimestampDifferenceExceeds(epoch->began, now, PATIENCE_MS);
 
-	return !epoch->has_worker && epoch->announced_lsn == InvalidXLogRecPtr &&
+	return !epoch->has_worker &&
+	       epoch->announced_lsn == InvalidXLogRecPtr &&
 	       TimestampDifferenceExceeds(epoch->tried, now,
 					  is_late ? 50 * RETRY_MS : RETRY_MS);
 }

@@ -451,7 +451,8 @@ static void claim_put(const struct vouch_writers *writers,
 	field_flag(event, "nothing_missing", is_shown);
 	vouch__loss_claim_put(&claim, event);
 	VOUCH_EACH_ELEMENT (record, records)
-		if (is_shown && vouch__report_is(record, "outcome", "succeeded") &&
+		if (is_shown &&
+		    vouch__report_is(record, "outcome", "succeeded") &&
 		    vouch__report_is(record, "request", happening->request))
 			field_flag(record, "nothing_missing", 1);
 	if (!is_failover(happening))

@@ -502,8 +502,8 @@ static void writers_query(struct vouch_context *context,
 				     ? left_ms
 				     : VOUCH_WRITERS_BRIEF_MS,
 			     VOUCH_WRITERS_STORE_CHANGES, &snapshot->writers);
-	snapshot->claim = (struct vouch_loss_claim){ .writers =
-							     &snapshot->writers };
+	snapshot->claim =
+		(struct vouch_loss_claim){ .writers = &snapshot->writers };
 	if (primary < snapshot->config->member_count)
 		snapshot->claim.facts = vouch__loss_facts_predict(
 			snapshot->config, snapshot->probes[primary].epoch);

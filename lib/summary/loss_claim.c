@@ -74,9 +74,10 @@ static unsigned int module_exception(const struct vouch_loss_facts *facts)
 		return 1U << GUARD;
 	if (facts->module == VOUCH_MODULE_ACTIVE)
 		return 0;
-	return 1U << (facts->module == VOUCH_MODULE_OFF	       ? MODULE_OFF
-		      : facts->module == VOUCH_MODULE_DEGRADED ? MODULE_DEGRADED
-							       : MODULE_UNKNOWN);
+	return 1U << (facts->module == VOUCH_MODULE_OFF ? MODULE_OFF
+		      : facts->module == VOUCH_MODULE_DEGRADED
+			      ? MODULE_DEGRADED
+			      : MODULE_UNKNOWN);
 }
 
 unsigned int vouch__loss_exceptions(const struct vouch_loss_claim *claim)

@@ -133,7 +133,8 @@ static void a_degraded_standby_is_repaired_first(void **state)
 	cluster.modules[N3].status = VOUCH_MODULE_DEGRADED;
 	VOUCH_COPY(cluster.modules[N3].problem, "no file");
 	assert_true(status_has("\"degraded\",\"reason\":\"no file\""));
-	assert_int_equal(doctor_outcome("Install a build of vouch"), DOCTOR_BAD);
+	assert_int_equal(doctor_outcome("Install a build of vouch"),
+			 DOCTOR_BAD);
 	module_advise(&cluster, "", &cluster.summary);
 	assert_string_equal(cluster.summary.sentences[0].text,
 			    "Cause on n3: no file.");

@@ -285,8 +285,9 @@ static int claim_make(struct cli *cli, const struct vouch_story *story,
 	    vouch__json_get_u64(story->verdict, "epoch", INT64_MAX, &epoch,
 				NULL) != VOUCH_OK)
 		return 0;
-	claim->facts = claim->utc ? vouch__loss_facts_recall(&cli->call, epoch)
-				  : vouch__loss_facts_predict(config, epoch - 1);
+	claim->facts = claim->utc
+			       ? vouch__loss_facts_recall(&cli->call, epoch)
+			       : vouch__loss_facts_predict(config, epoch - 1);
 	claim->has_all_wal = vouch__story_has_all_wal(story);
 	if (!claim->has_all_wal)
 		vouch__writers_check(config, vouch__engine_find(config->engine),
@@ -329,13 +330,13 @@ static void advice_replace(const struct vouch_summary *advice,
 	summary->command = advice->command;
 }
 
-int decision_tell(struct cli *cli, const char *verdict,
-		  const char *evidence, const char *time_utc,
-		  const struct vouch_summary *advice)
+int decision_tell(struct cli *cli, const char *verdict, const char *evidence,
+		  const char *time_utc, const struct vouch_summary *advice)
 {
 	struct vouch_error error = { 0 };
 	struct vouch_writers writers = { 0 };
-	struct vouch_loss_claim claim = { .writers = &writers, .utc = time_utc };
+	struct vouch_loss_claim claim = { .writers = &writers,
+					  .utc = time_utc };
 	struct vouch_summary summary;
 	struct vouch_story *story;
 	char when[WHEN_SIZE];
@@ -357,7 +358,8 @@ int decision_tell(struct cli *cli, const char *verdict,
 					  &summary);
 		if (advice && !story->permitted)
 			advice_replace(advice, &summary);
-		has_promise = claim_make(cli, story, &summary, &writers, &claim);
+		has_promise =
+			claim_make(cli, story, &summary, &writers, &claim);
 		story->summary = vouch__summary_json(&summary);
 		if (story->summary && has_promise)
 			vouch__loss_claim_put(&claim, story->summary);

@@ -35,9 +35,11 @@ struct stored {
 	VOUCH_FIELD_MAY(stored, member, key, kind,                             \
 			VOUCH_MAY_LACK | VOUCH_MAY_FAIL)
 #define FACT(member, key, table)                                               \
-	{ VOUCH_ROW(stored, is.facts.member, key, ENUM),                       \
-	  .names = &vouch__names_##table,                                      \
-	  .may = VOUCH_MAY_LACK | VOUCH_MAY_FAIL }
+	{                                                                      \
+		VOUCH_ROW(stored, is.facts.member, key, ENUM),                 \
+			.names = &vouch__names_##table,                        \
+			.may = VOUCH_MAY_LACK | VOUCH_MAY_FAIL                 \
+	}
 /* What is added to an outcome's record, which has the other rows anyway. */
 #define MORE_ROWS                                                              \
 	ROW(is.after, "after", U64),                                           \

@@ -72,9 +72,9 @@ struct vouch_happening {
 	/* The upper and the lower bound of the outage, or VOUCH_PAUSE_UNKNOWN.
 	 * If only pause_ms is known, it is a lower bound. */
 	int64_t pause_ms, pause_least_ms;
-	enum vouch_answer is_whole; /* YES: coverage was proven */
-	int is_disowned;	    /* its server ran without its contract */
-	uint32_t rule;		    /* that refused it */
+	enum vouch_answer is_whole;    /* YES: coverage was proven */
+	int is_disowned;	       /* its server ran without its contract */
+	uint32_t rule;		       /* that refused it */
 	const struct vouch_loss *loss; /* of VOUCH_END_LOSS */
 	struct vouch_loss_facts facts;
 };

@@ -304,7 +304,7 @@ enum vouch_answer vouch__pg_unlogged_exist(const struct vouch_config *config,
 			     .count = files };
 	const int failure = databases_visit(config, &walk);
 
-	return failure == 0 ? VOUCH_NO
+	return failure == 0	   ? VOUCH_NO
 	       : failure == EEXIST ? VOUCH_YES
 				   : VOUCH_UNKNOWN;
 }

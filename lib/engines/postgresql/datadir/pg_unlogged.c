@@ -28,7 +28,8 @@
 #define HIDING HOME "/hiding"
 #define HIDDEN HOME "/hidden"
 #define SCRIPT HOME "/restore"
-#define KEPT "base/pgsql_tmp.kept" /* names the history file of that promotion */
+#define KEPT                                                                   \
+	"base/pgsql_tmp.kept" /* names the history file of that promotion */
 #define CONTROL "global/pg_control"
 
 enum {

@@ -264,8 +264,8 @@ enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
 	if (epoch_query(config, member, sql, deadline, epoch, error) !=
 	    VOUCH_OK)
 		VOUCH_TRY(epoch_query(config, member,
-				      "SELECT epoch, holder, incarnation FROM "
-				      VOUCH_PG_SPARE_EPOCH " e",
+				      "SELECT epoch, holder, incarnation "
+				      "FROM " VOUCH_PG_SPARE_EPOCH " e",
 				      deadline, epoch, error));
 	if (member)
 		vouch__pg_wal_epoch_ask(

@@ -14,7 +14,7 @@ enum { FILES_AT_PROMOTION = 10000 };
 
 static const char *sql_of(enum vouch_answer answer)
 {
-	return answer == VOUCH_YES ? "true"
+	return answer == VOUCH_YES  ? "true"
 	       : answer == VOUCH_NO ? "false"
 				    : "NULL";
 }
@@ -69,14 +69,13 @@ static enum vouch_error_code facts_write(PGconn *connection, uint64_t epoch,
 						       : VOUCH_PG_EPOCH_ACTIVE,
 		sql_of(emptied), epoch));
 	if (state->status == VOUCH_MODULE_ACTIVE)
-		vouch__append(
-			sql, sizeof(sql), ";",
-			"SET vouch.epoch = '%" PRIu64 "';"
-			"UPDATE vouch.epoch SET asynchronous_commits ="
-			" (current_setting('vouch.state')::json"
-			"->>'has_asynchronous_commits')::boolean"
-			" WHERE epoch = %" PRIu64,
-			epoch, epoch);
+		vouch__append(sql, sizeof(sql), ";",
+			      "SET vouch.epoch = '%" PRIu64 "';"
+			      "UPDATE vouch.epoch SET asynchronous_commits ="
+			      " (current_setting('vouch.state')::json"
+			      "->>'has_asynchronous_commits')::boolean"
+			      " WHERE epoch = %" PRIu64,
+			      epoch, epoch);
 	vouch__append(sql, sizeof(sql), ";", "COMMIT");
 	return vouch__pg_command(connection, sql, deadline, error);
 }
@@ -123,8 +122,8 @@ static enum vouch_error_code emptied_write(const struct vouch_config *config,
 	VOUCH_PG_POOLED(connection, config, NULL);
 	char sql[VOUCH_TEXT_SIZE];
 
-	VOUCH_TRY(
-		vouch__pg_ask_local(config, deadline, &connection, NULL, error));
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
+				      error));
 	VOUCH_TRY(update_begin(connection, deadline, error));
 	VOUCH_TRY(VOUCH_BUILD(sql, error,
 			      "UPDATE vouch.epoch SET emptied_unlogged = %s"
@@ -133,10 +132,11 @@ static enum vouch_error_code emptied_write(const struct vouch_config *config,
 	return vouch__pg_command(connection, sql, deadline, error);
 }
 
-enum vouch_error_code vouch__pg_loss_facts_complete(
-	const struct vouch_config *config, uint64_t epoch,
-	struct vouch_deadline deadline, struct vouch_loss_facts *facts,
-	struct vouch_error *error)
+enum vouch_error_code
+vouch__pg_loss_facts_complete(const struct vouch_config *config, uint64_t epoch,
+			      struct vouch_deadline deadline,
+			      struct vouch_loss_facts *facts,
+			      struct vouch_error *error)
 {
 	struct vouch_promoted newest;
 	uint32_t count = 1;

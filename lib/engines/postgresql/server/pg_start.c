@@ -376,7 +376,8 @@ enum vouch_error_code vouch__pg_start_prepare(
 	VOUCH_TRY(vouch__pg_settings_make(config, start->incarnation, &settings,
 					  error));
 	VOUCH_TRY(vouch__pg_settings_name(config, &settings, error));
-	VOUCH_TRY(vouch__pg_settings_add(&settings, VOUCH_PG_GUARD, "on", error));
+	VOUCH_TRY(
+		vouch__pg_settings_add(&settings, VOUCH_PG_GUARD, "on", error));
 	if (config->loads_module)
 		VOUCH_TRY(vouch__pg_module_add(config, start->holds_reads,
 					       deadline, &settings, error));
