@@ -470,18 +470,42 @@ vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
 		      const char *password, struct vouch_deadline deadline,
 		      char **text, struct vouch_error *error)
 {
+	/* The token authenticates the reply. The files in root's home must not
+	 * prevent TLS, which pg_hba.conf may require. */
+	static const char none[] = "/nonexistent/vouch";
 	char port[8];
-	const char *const keys[] = { "host",	   "port",   "user",
-				     "password",   "dbname", "connect_timeout",
-				     "gssencmode", NULL };
-	const char *const values[] = { member->host,	   port,
-				       VOUCH_PG_JOIN_ROLE, password,
-				       database,	   "20",
-				       "disable",	   NULL };
+	const char *const keys[] = { "sslmode",
+				     "host",
+				     "port",
+				     "user",
+				     "password",
+				     "dbname",
+				     "connect_timeout",
+				     "gssencmode",
+				     "sslrootcert",
+				     "sslcert",
+				     NULL };
+	const char *values[] = { "require", member->host,
+				 port,	    VOUCH_PG_JOIN_ROLE,
+				 password,  database,
+				 "20",	    "disable",
+				 none,	    geteuid() == 0 ? NULL : none,
+				 NULL };
+	PGconn *connection;
 
 	VOUCH_PRINT(port, "%u", member->port);
-	return text_fetch(PQconnectdbParams(keys, values, 0),
-			  "SELECT vouch.invitation()", deadline, text, error);
+	connection = PQconnectdbParams(keys, values, 0);
+	/* sslmode=prefer would also try again after a wrong password, and hide
+	 * that cause. */
+	if (PQstatus(connection) != CONNECTION_OK &&
+	    !PQconnectionUsedPassword(connection) &&
+	    !strstr(PQerrorMessage(connection), "timeout expired")) {
+		PQfinish(connection);
+		values[0] = "disable";
+		connection = PQconnectdbParams(keys, values, 0);
+	}
+	return text_fetch(connection, "SELECT vouch.invitation()", deadline,
+			  text, error);
 }
 
 enum vouch_error_code
