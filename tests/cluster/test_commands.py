@@ -25,7 +25,8 @@ def test_status_and_diagnosis(cluster, report):
     report.command("doctor finds the missing privileges", vouch(cluster, "n2", "doctor"), prints="lacks the privileges for pg_rewind")
     cluster.sql("n1", "grant execute on function %s to vouch" % ", ".join(FUNCTIONS))
     left = troubles(vouch(cluster, "n1", "doctor").stdout)
-    report.check("doctor then objects only to the lab's fence devices", len(left) == 1 and "loses power with its node" in left[0], left)
+    report.check("doctor then objects only to the lab's fence devices, and to its replication in clear text",
+                 len(left) == 2 and all(text in "".join(left) for text in ("loses power with its node", "n1 replicates in clear text")), left)
     report.command("check vetoes a second primary", vouch(cluster, "n2", "--proof", "check"), 1, "rule 300")
     codes = [vouch(cluster, node, "health", role).returncode for node in ("n1", "n2") for role in ("primary", "replica")]
     report.check("health reports each node's role", codes == [0, 1, 1, 0], codes)

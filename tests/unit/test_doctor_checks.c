@@ -399,6 +399,11 @@ static void a_warning_fails_no_check(void **state)
 	assert_int_equal(trouble(), 0);
 	assert_true(warns("rewind"));
 
+	assert_false(warns("encryption"));
+	facts.servers[1].sends_clear_text = 1;
+	assert_int_equal(trouble(), 0);
+	assert_true(warns("encryption"));
+
 	(void)facts_well(state);
 	facts.drift[1].setting_count = 1;
 	VOUCH_COPY(facts.drift[1].rule, "line 3");

@@ -62,6 +62,16 @@ int detect_copy(struct detection *it)
 	return text[0] != '\0';
 }
 
+int detect_clear_text(struct detection *it)
+{
+	if (!it->snapshot->servers[it->node].sends_clear_text)
+		return NOT_FOUND;
+	say(it, "%s replicates in clear text, so the network can read all data",
+	    it->name);
+	fix(it, "Follow \"Turn on TLS\" in the manual.");
+	return FOUND;
+}
+
 int detect_no_rewind(struct detection *it)
 {
 	const struct vouch_config *config = it->snapshot->config;

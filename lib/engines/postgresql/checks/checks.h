@@ -42,6 +42,7 @@ struct vouch_server {
 	uint64_t archive_behind; /* WAL files since the last archived one */
 	struct vouch_text_order text_order;
 	struct vouch_pg_release release;
+	int sends_clear_text;	   /* to a member, or to the other site */
 	int lacks_rewind;	   /* the privileges that pg_rewind needs */
 	unsigned int backup_tools; /* see backup_tools.h */
 };

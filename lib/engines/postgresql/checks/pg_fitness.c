@@ -33,6 +33,12 @@ enum { FAILOVER_SINCE = 170000, SQL_SIZE = 4096 };
 	"  (a.last_archived_wal)) f(name)"                                     \
 	" WHERE name ~ '^[0-9A-F]{24}$') g(n) HAVING count(*) = 2)"
 
+#define SENDS_CLEAR_TEXT                                                       \
+	" EXISTS (SELECT FROM pg_stat_replication JOIN pg_stat_ssl USING "     \
+	"(pid)"                                                                \
+	" JOIN pg_stat_gssapi USING (pid) WHERE state <> 'startup'"            \
+	" AND client_addr IS NOT NULL AND NOT ssl AND NOT encrypted)"
+
 static const char question[] =
 	"SELECT current_setting('archive_mode'), current_setting('wal_level'),"
 	" current_setting('ssl'), CASE WHEN a.last_failed_time >"
@@ -41,7 +47,8 @@ static const char question[] =
 	" THEN " FILES_BEHIND " END,"
 	" current_setting('max_prepared_transactions') <> '0',"
 	" current_setting('summarize_wal', true) = 'on'," VOUCH_PG_MAY_REWIND(
-		"current_user") " FROM pg_stat_get_archiver() a";
+		"current_user") "," SENDS_CLEAR_TEXT
+				" FROM pg_stat_get_archiver() a";
 
 /* The first three columns list logical slots, failover slots and physical
  * slots. On a standby, the failover slots are the synchronized copies. The last
@@ -110,6 +117,8 @@ static int settings_ask(PGconn *connection, struct vouch_deadline deadline,
 	if (vouch__pg_value_answer(result, 0, 6) == VOUCH_YES)
 		server->release.uses |= VOUCH_PG_USES_SUMMARIES;
 	server->lacks_rewind = vouch__pg_value_answer(result, 0, 7) == VOUCH_NO;
+	server->sends_clear_text =
+		vouch__pg_value_answer(result, 0, 8) == VOUCH_YES;
 	return known;
 }
 
