@@ -27,7 +27,8 @@ static int is_in_contract(const struct look *snapshot, uint32_t member)
 	const struct vouch_contract_state *contract = &snapshot->contract;
 	const char *name = snapshot->config->members[member].name;
 
-	return !contract->in_force_known || is_held_back(snapshot, snapshot->here) ||
+	return !contract->in_force_known ||
+	       is_held_back(snapshot, snapshot->here) ||
 	       strcmp(contract->holder, name) == 0 ||
 	       vouch__terms_has(&contract->in_force, name);
 }
@@ -40,7 +41,8 @@ static uint8_t awaited_standby(const struct look *snapshot)
 	const uint8_t primary = vouch__facts_primary(&snapshot->scene);
 
 	for (uint8_t i = 0;
-	     primary != VOUCH_NO_NODE && i < snapshot->config->member_count; i++)
+	     primary != VOUCH_NO_NODE && i < snapshot->config->member_count;
+	     i++)
 		if (is_held_back(snapshot, i) && is_in_contract(snapshot, i) &&
 		    !snapshot->scene.parted[i] &&
 		    (snapshot->scene.heard[i] == VOUCH_NO ||
@@ -71,11 +73,12 @@ static void replayed_say(const char *name, const struct vouch_delay *delay,
 	if (replayed == 0 || !localtime_r(&replayed, &local) ||
 	    strftime(since, sizeof(since), " after %F %T", &local) == 0)
 		since[0] = '\0';
-	vouch__summary_say(summary, from,
-			   "The command below makes %s replay every "
-			   "transaction that was committed%s, including any "
-			   "mistake. Copy the data that you need from %s first.",
-			   name, since, name);
+	vouch__summary_say(
+		summary, from,
+		"The command below makes %s replay every "
+		"transaction that was committed%s, including any "
+		"mistake. Copy the data that you need from %s first.",
+		name, since, name);
 }
 
 void replay_advise(const struct look *snapshot, const char *from,
@@ -99,8 +102,9 @@ void replay_advise(const struct look *snapshot, const char *from,
 				   " to %s again, run on %s:",
 				   delay->setting, member->name);
 	else
-		vouch__summary_say(summary, from,
-				   "To end the pause, run on %s:", member->name);
+		vouch__summary_say(
+			summary, from,
+			"To end the pause, run on %s:", member->name);
 	vouch__summary_type(
 		summary, member->name, "runuser -u %s -- psql%s%s -p %u%s%s",
 		config->system_user, config->socket_dir[0] ? " -h " : "",

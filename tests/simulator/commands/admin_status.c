@@ -68,8 +68,8 @@ SIM_REPLACE(void, vouch__pg_delay_observe)
 (const struct vouch_config *config, const struct vouch_member *member,
  struct vouch_deadline deadline, struct vouch_delay *delay)
 {
-	const struct pg_server *server =
-		&pg_servers[sim_node_find(member ? member->name : config->node)];
+	const struct pg_server *server = &pg_servers[sim_node_find(
+		member ? member->name : config->node)];
 
 	(void)deadline;
 	memset(delay, 0, sizeof(*delay));

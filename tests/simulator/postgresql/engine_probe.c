@@ -92,8 +92,8 @@ static int held_observe(const struct vouch_config *config,
 	const struct pg_server *server = pg_enter(NULL, config);
 
 	(void)deadline;
-	if (!pg_is_held(server) || (server->run.phase != PG_STANDBY &&
-				    !pg_awaits_hot_standby(server)))
+	if (!pg_is_held(server) ||
+	    (server->run.phase != PG_STANDBY && !pg_awaits_hot_standby(server)))
 		return 0;
 	memset(it, 0, sizeof(*it));
 	probe_fill(server, server->data.flushed, &it->probe);
@@ -138,7 +138,8 @@ static enum vouch_error_code probe(const struct vouch_config *config,
 	probe_fill(server, server->data.replayed, it);
 	row = pg_epoch_shown(server);
 	if (server->node != sim_here() && server->run.published &&
-	    it->in_recovery == VOUCH_YES && row && row->timeline == it->timeline) {
+	    it->in_recovery == VOUCH_YES && row &&
+	    row->timeline == it->timeline) {
 		it->epoch = row->epoch;
 		it->epoch_timeline = row->timeline;
 	}

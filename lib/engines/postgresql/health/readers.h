@@ -17,10 +17,11 @@ void vouch__pg_receiver_observe(const struct vouch_config *config,
 				struct vouch_deadline deadline,
 				struct vouch_receiver *receiver);
 
-/* Reads only `in_recovery`, `epoch`, and `received_lsn` while the member has a WAL
- * receiver. `promoting` includes the first seconds after a promotion. A server that runs,
- * but rejects the login or the query, is present with everything unknown. A closed port
- * is no primary: the member is absent, and `in_recovery` is YES. */
+/* Reads only `in_recovery`, `epoch`, and `received_lsn` while the member has a
+ * WAL receiver. `promoting` includes the first seconds after a promotion. A
+ * server that runs, but rejects the login or the query, is present with
+ * everything unknown. A closed port is no primary: the member is absent, and
+ * `in_recovery` is YES. */
 enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
 					   const struct vouch_member *member,
 					   struct vouch_deadline deadline,

@@ -302,7 +302,7 @@ enum vouch_answer vouch__pg_receives(const struct vouch_config *config,
 /* A former primary that found its successor at its start has not been
  * through vouch__pg_follow(). A delayed standby may have a new epoch. */
 static void stream_review(const struct vouch_config *config,
-			struct vouch_deadline deadline)
+			  struct vouch_deadline deadline)
 {
 	VOUCH_PG_POOLED(connection, config, NULL);
 

@@ -2,12 +2,12 @@
 /*
  * A standby reports its newest epoch only when it has replayed that record.
  * After its start, the same holds for the end of its WAL. Other nodes may need
- * both for their promotion (P6-F3). So the agent of a delayed standby reads them
- * from pg_wal, and the members get them from the function vouch.wal_end().
+ * both for their promotion (P6-F3). So the agent of a delayed standby reads
+ * them from pg_wal, and the members get them from the function vouch.wal_end().
  *
  * The position holds until the server first starts a WAL receiver, and then
- * reports a position itself. So it is stored with the server's start time, among
- * the temporary files, which each start removes (P6-S1).
+ * reports a position itself. So it is stored with the server's start time,
+ * among the temporary files, which each start removes (P6-S1).
  */
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/client/client.h"
