@@ -33,10 +33,12 @@ enum { FAILOVER_SINCE = 170000, SQL_SIZE = 4096 };
 	"  (a.last_archived_wal)) f(name)"                                     \
 	" WHERE name ~ '^[0-9A-F]{24}$') g(n) HAVING count(*) = 2)"
 
+/* The members' role sees the address of its own senders, but not their state.
+ */
 #define SENDS_CLEAR_TEXT                                                       \
-	" EXISTS (SELECT FROM pg_stat_replication JOIN pg_stat_ssl USING "     \
-	"(pid)"                                                                \
-	" JOIN pg_stat_gssapi USING (pid) WHERE state <> 'startup'"            \
+	" EXISTS (SELECT FROM pg_stat_replication JOIN pg_stat_ssl"            \
+	" USING (pid) JOIN pg_stat_gssapi USING (pid)"                         \
+	" WHERE application_name <> 'vouch-probe'"                             \
 	" AND client_addr IS NOT NULL AND NOT ssl AND NOT encrypted)"
 
 static const char question[] =
