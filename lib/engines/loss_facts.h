@@ -15,6 +15,9 @@ struct vouch_loss_facts {
 	enum vouch_answer has_asynchronous_commits;
 	/* This describes the promotion itself. */
 	enum vouch_answer empties_unlogged;
+	/* No asynchronous writer can be missing above: all writers waited, or
+	 * the same node was promoted again, with its own record of them. */
+	enum vouch_answer knows_all_writers;
 };
 
 #endif

@@ -15,6 +15,8 @@ enum exception {
 	EXCEPTIONS
 };
 
+#define UNLOGGED_EXCEPTIONS (1U << UNLOGGED | 1U << UNLOGGED_UNKNOWN)
+#define UNLESS ", unless an asynchronous writer began during the failure"
 #define SO_ROWS ", so rows that a client has seen may be lost"
 
 static const struct {
@@ -102,6 +104,15 @@ unsigned int vouch__loss_exceptions(const struct vouch_loss_claim *claim)
 	return set;
 }
 
+/* An asynchronous commit needs no standby. So a primary that is cut off can
+ * acknowledge its first one without the standbys learning of that writer. */
+static int may_miss_writer(const struct vouch_loss_claim *claim)
+{
+	return claim->utc && !claim->has_all_wal &&
+	       claim->facts.knows_all_writers != VOUCH_YES &&
+	       !(vouch__loss_exceptions(claim) & ~UNLOGGED_EXCEPTIONS);
+}
+
 static void clauses_write(const struct vouch_loss_claim *claim,
 			  int names_writers, char *text, size_t size)
 {
@@ -131,7 +142,8 @@ void vouch__loss_claim_phrase(const struct vouch_loss_claim *claim, char *text,
 	clauses_write(claim, 1, whole, sizeof(whole));
 	if (strlen(whole) >= size)
 		clauses_write(claim, 0, whole, sizeof(whole));
-	(void)snprintf(text, size, "%s", whole[0] ? whole : "no data loss");
+	(void)snprintf(text, size, "%s%s", whole[0] ? whole : "no data loss",
+		       !whole[0] && may_miss_writer(claim) ? UNLESS : "");
 }
 
 void vouch__loss_claim_put(const struct vouch_loss_claim *claim,
@@ -145,16 +157,19 @@ void vouch__loss_claim_put(const struct vouch_loss_claim *claim,
 			(void)json_object_array_add(
 				names,
 				json_object_new_string(exceptions[i].name));
+	if (names && may_miss_writer(claim))
+		(void)json_object_array_add(
+			names, json_object_new_string("late-writer"));
 	field_json(json, "loss_exceptions", names);
 }
 
 static const struct {
 	const char *proven, *whole, *but;
 } promises[] = {
-	{ VOUCH_NONE_MISSING, "No acknowledged commit is missing.",
+	{ VOUCH_NONE_MISSING, "No acknowledged commit is missing",
 	  "No synchronously replicated commit is missing, but " },
-	{ VOUCH_NONE_WILL_MISS, "and no acknowledged commit is lost.", "but " },
-	{ VOUCH_TAKES_OVER, "take over without data loss.", "take over, but " },
+	{ VOUCH_NONE_WILL_MISS, "and no acknowledged commit is lost", "but " },
+	{ VOUCH_TAKES_OVER, "take over without data loss", "take over, but " },
 };
 
 static int sentence_complete(const struct vouch_loss_claim *claim,
@@ -170,7 +185,8 @@ static int sentence_complete(const struct vouch_loss_claim *claim,
 			continue;
 		room = sizeof(sentence->text) - (size_t)(at - sentence->text);
 		if (vouch__loss_exceptions(claim) == 0) {
-			(void)snprintf(at, room, "%s", promise->whole);
+			(void)snprintf(at, room, "%s%s.", promise->whole,
+				       may_miss_writer(claim) ? UNLESS : "");
 			return 1;
 		}
 		vouch__loss_claim_phrase(claim, clauses,

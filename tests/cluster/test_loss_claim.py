@@ -101,5 +101,22 @@ def claims(report):
         recorded(it, report, "Pacemaker moves the primary", "unlogged tables were emptied", ["unlogged-tables"])
 
 
+def late_writer(report):
+    """The epoch's first asynchronous commit comes when no standby can learn of it."""
+    with lab("lw", "--frugal", "--server-module", "on") as it:
+        it.wait_for("a failover is possible", lambda: "either can take over without data loss" in " ".join(vouch(it, "n1", "status").split()))
+        it.run("stall")
+        done = it.on("n1", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xqc", "set synchronous_commit = off; create table late ()",
+                     check=False, timeout=60)
+        report.command("the asynchronous commit needs no standby", done)
+        it.run("power", "off", "n1")
+        it.run("unstall")
+        it.run("wait", "promoted", "--not", "n1")
+        new = it.promoted()
+        it.wait_for("the event has its facts", lambda: newest(it, new).get("loss_exceptions") == ["late-writer"])
+        report.check("the commit is lost, and history names that exception", not it.sql(new, "select to_regclass('late')") and
+                     "unless an asynchronous writer began during the failure" in newest(it, new)["details"], newest(it, new))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"claims": claims}))
+    sys.exit(main({"claims": claims, "late-writer": late_writer}))

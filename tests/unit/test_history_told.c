@@ -398,7 +398,7 @@ static void permit_apply(const struct vouch_finding findings[4],
 	memcpy(proof.verdict.findings, findings, 4 * sizeof(*findings));
 	vouch__happening_permitted(&proof, one);
 	one->facts = (struct vouch_loss_facts){ VOUCH_MODULE_ACTIVE, VOUCH_NO,
-						VOUCH_NO, VOUCH_NO };
+						VOUCH_NO, VOUCH_NO, VOUCH_YES };
 }
 
 static void the_permit_says_why(void **state)
@@ -454,7 +454,8 @@ static void no_data_loss_needs_every_fact(void **state)
 	(void)state;
 	for (int i = 0; i < 4 * 3 * 3 * 3 * 2; i++) {
 		const struct vouch_loss_claim claim = {
-			.facts = { i % 4, i / 4 % 3, i / 12 % 3, i / 36 % 3 },
+			.facts = { i % 4, i / 4 % 3, i / 12 % 3, i / 36 % 3,
+				   VOUCH_UNKNOWN },
 			.has_all_wal = i / 108,
 		};
 		const struct vouch_loss_facts *facts = &claim.facts;
@@ -482,15 +483,23 @@ static void the_line_names_each_exception(void **state)
 		struct vouch_loss_facts facts;
 		const char *details;
 	} cases[] = {
-		{ { VOUCH_MODULE_OFF, VOUCH_NO, VOUCH_UNKNOWN, VOUCH_NO },
+		{ { VOUCH_MODULE_OFF, VOUCH_NO, VOUCH_UNKNOWN, VOUCH_NO,
+		    VOUCH_NO },
 		  "the server module was off" SO_ROWS },
-		{ { VOUCH_MODULE_DEGRADED, VOUCH_NO, VOUCH_UNKNOWN, VOUCH_NO },
+		{ { VOUCH_MODULE_DEGRADED, VOUCH_NO, VOUCH_UNKNOWN, VOUCH_NO,
+		    VOUCH_NO },
 		  "the server module was not active" SO_ROWS },
-		{ { VOUCH_MODULE_OFF, VOUCH_YES, VOUCH_UNKNOWN, VOUCH_NO },
+		{ { VOUCH_MODULE_OFF, VOUCH_YES, VOUCH_UNKNOWN, VOUCH_NO,
+		    VOUCH_NO },
 		  "the guard ran" SO_ROWS },
-		{ { VOUCH_MODULE_ACTIVE, VOUCH_NO, VOUCH_YES, VOUCH_YES },
+		{ { VOUCH_MODULE_ACTIVE, VOUCH_NO, VOUCH_YES, VOUCH_YES,
+		    VOUCH_NO },
 		  "an asynchronous writer ran, so its commits may be lost, and "
 		  "unlogged tables were emptied" },
+		{ { VOUCH_MODULE_ACTIVE, VOUCH_NO, VOUCH_NO, VOUCH_NO,
+		    VOUCH_NO },
+		  "no data loss, unless an asynchronous writer began during "
+		  "the failure" },
 		/* This is an earlier release's record. */
 		{ { VOUCH_MODULE_UNKNOWN },
 		  "the server module may have been off" SO_ROWS

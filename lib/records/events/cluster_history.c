@@ -65,6 +65,7 @@ static VOUCH_TABLE(shape, stored,
 	FACT(is_guarded, "guard", answer),
 	FACT(has_asynchronous_commits, "asynchronous_commits", answer),
 	FACT(empties_unlogged, "emptied_unlogged", answer),
+	FACT(knows_all_writers, "knows_all_writers", answer),
 	MORE_ROWS,
 	/* These two are only read, from an outcome's record. */
 	ROW(time, "time", NAME),
@@ -225,7 +226,7 @@ static int time_learn(struct vouch_happening *into,
 	return 1;
 }
 
-/* Each of these answers is an exception if any source says yes. */
+/* A yes is final, while another source may be too old to have seen it. */
 static int answer_learn(enum vouch_answer *into, enum vouch_answer from)
 {
 	if (from == VOUCH_UNKNOWN || from == *into || *into == VOUCH_YES)
@@ -246,6 +247,7 @@ static int facts_learn(struct vouch_loss_facts *into,
 	       answer_learn(&into->is_guarded, from->is_guarded) |
 	       answer_learn(&into->has_asynchronous_commits,
 			    from->has_asynchronous_commits) |
+	       answer_learn(&into->knows_all_writers, from->knows_all_writers) |
 	       answer_learn(&into->empties_unlogged, from->empties_unlogged);
 }
 

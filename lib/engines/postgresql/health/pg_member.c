@@ -46,8 +46,10 @@ static struct vouch_loss_facts primary_facts(const PGresult *result, int row)
 		facts.module = VOUCH_MODULE_DEGRADED;
 	else if (module[0] == '\0' && facts.is_guarded != VOUCH_UNKNOWN)
 		facts.module = VOUCH_MODULE_OFF;
-	if (strcmp(module, VOUCH_PG_EPOCH_FORCING) == 0)
+	if (strcmp(module, VOUCH_PG_EPOCH_FORCING) == 0) {
 		facts.has_asynchronous_commits = VOUCH_NO;
+		facts.knows_all_writers = VOUCH_YES;
+	}
 	return facts;
 }
 
@@ -61,8 +63,12 @@ static struct vouch_loss_facts promotion_facts(const PGresult *result, int row)
 	if (row + 1 < PQntuples(result) &&
 	    vouch__pg_value_u64(result, row, 0, &epoch) &&
 	    vouch__pg_value_u64(result, row + 1, 0, &before) &&
-	    before + 1 == epoch)
+	    before + 1 == epoch) {
 		facts = primary_facts(result, row + 1);
+		if (strcmp(PQgetvalue(result, row, 1),
+			   PQgetvalue(result, row + 1, 1)) == 0)
+			facts.knows_all_writers = VOUCH_YES;
+	}
 	facts.empties_unlogged = vouch__pg_value_answer(result, row, EMPTIED);
 	return facts;
 }
