@@ -70,7 +70,7 @@ class Consumer(Outside):
 
     def __init__(self, it: Lab, stack: contextlib.ExitStack, primary: str) -> None:
         super().__init__(it, stack)
-        self.synchronizes = self.lab.options["postgresql"] >= 17
+        self.synchronizes = int(str(self.lab.options["postgresql"])) >= 17
         self.copied: set[history.Row] = set()
         self.slots = self.markers = 0
         it.sql(primary, "ALTER ROLE lab REPLICATION")

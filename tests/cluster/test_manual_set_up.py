@@ -13,7 +13,7 @@ from manual import commands, step, troubles, typed  # noqa: E402
 NODES = ("n1", "n2", "n3")
 PASSFILE = "echo '*:*:*:vouch:secret' >/etc/vouch/passfile\n"  # what the page has written with an editor
 # The eight steps leave these to the operator, and the lab has no fallback for its fence devices.
-OPTIONAL = ("no alert is configured", "server module is off", "privileges for pg_rewind", "loses power with its node")
+OPTIONAL = ("no alert is configured", "privileges for pg_rewind", "loses power with its node")
 
 
 def set_up(report: Report) -> None:

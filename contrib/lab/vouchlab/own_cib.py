@@ -58,8 +58,9 @@ def load(lab: Lab, node: str) -> None:
     execute: typing.Callable[..., typing.Any] = nodes.execute
     wanted = ET.fromstring(execute(lab, node, ["sh", "-c", "umask 077; cibadmin --query | tee /tmp/before.xml"]).stdout)
     own = ET.fromstring(text_of(lab).replace("@PASSWORD@", lab.password))
+    options: dict[str, typing.Any] = lab.options
     for parameters in own.iterfind(".//nvpair[@name='members']/.."):
-        for name, value in lab.options["module_parameters"].items():
+        for name, value in options["module_parameters"].items():
             ET.SubElement(parameters, "nvpair", id=f"{parameters.get('id')}-{name}", name=name, value=value)
     merge(wanted[0], own)
     execute(lab, node, ["sh", "-c", "umask 077; cat > /tmp/wanted.xml; "

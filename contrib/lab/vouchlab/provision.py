@@ -5,7 +5,6 @@
 import json
 import os
 import subprocess
-from pathlib import Path
 
 from . import database, network, nodes, power
 from .lab import Lab
@@ -93,7 +92,7 @@ def create_cluster(lab: Lab) -> None:
 
 def set_up(lab: Lab) -> None:
     first, *others = lab.nodes
-    module = [f"{key}={value}" for key, value in lab.options["module_parameters"].items()]
+    module = ["server_module=off"] if lab.options["server_module"] == "off" else []
     done = nodes.execute(lab, first, ["vouch", "setup", "--yes", "--output-as=json", *module], timeout=PATIENCE_S)
     for node in others:
         nodes.execute(lab, node, ["vouch", "join", lab.node_name(first), "--yes", "--token-file=-"],

@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 from pathlib import Path
+from typing import Any
 
 from .lab import Lab
 from .system import LabError, UsageError, run
@@ -70,12 +71,14 @@ def default_of(stage: str | None) -> str | None:
     agent = Path(stage or "/", AGENT)
     text = run([str(agent), "meta-data"]).stdout if agent.exists() else ""
     found = re.search('<parameter name="server_module".*?</parameter>', text, re.S)
-    return found and ("off" if 'default="off"' in found[0] else "on")
+    if not found:
+        return None
+    return "off" if 'default="off"' in found[0] else "on"
 
 
 def prepare(lab: Lab) -> None:
     """Gives the nodes their copies. The lab sets the parameter only where the release's default is not what the lab needs."""
-    options = lab.options
+    options: dict[str, Any] = lab.options
     for node in [] if options["systemd"] else lab.nodes:
         install(lab, node, str(options["prefix_root"] or ""))
     if not options["database"]:
@@ -92,10 +95,11 @@ def prepare(lab: Lab) -> None:
 def configuration_adapt(lab: Lab, node: str, stage: str) -> None:
     """Deletes the lab's parameter from the node's files for a release that rejects it, and restores it for a later release."""
     from . import nodeinit
-    name, knows = lab.options["resource"], default_of(stage)
-    if bool(knows) == bool(default_of(lab.options["stages"].get(node, lab.options["prefix_root"]))):
+    options: dict[str, Any] = lab.options
+    name, knows = options["resource"], default_of(stage)
+    if bool(knows) == bool(default_of(options["stages"].get(node, options["prefix_root"]))):
         return
-    for key, value in lab.options["module_parameters"].items():
+    for key, value in options["module_parameters"].items():
         for file in (Path(lab.node_path(node, "overlay", "etc", "vouch", name + ".conf")),
                      Path(nodeinit.disk_path(lab, node, "/var/lib/vouch"), name + ".started")):
             if file.exists():
