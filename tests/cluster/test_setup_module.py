@@ -147,8 +147,8 @@ def degraded(report: Report) -> None:
         texts = crash(it)
         report.check("history and explain report no exception", all("module was" not in text and "may be lost" not in text for text in texts), texts)
         history, explanation = crash(it)
-        report.check("they claim less after an epoch without the module", "was not active" in history and "no data loss" not in history and
-                     "module was not active" in explanation, (history, explanation))
+        report.check("they claim less after an epoch without the module", "module was off" in history and "no data loss" not in history and
+                     "module was off" in explanation, (history, explanation))
 
 
 def existing_cluster(report: Report) -> None:
