@@ -332,7 +332,7 @@ static const char dependents_sql[] =
 	"   (TABLE home) AND relname IN ('epoch', 'contract', 'admission')"
 	"  UNION SELECT tableoid, oid FROM pg_proc WHERE pronamespace IN"
 	"   (TABLE home) AND proname IN ('site_notice', 'invitation',"
-	"    'archive_record', 'wal_files', 'wal_read', 'commits',"
+	"    'archive_record', 'wal_files', 'wal_read', 'commits', 'wal_end',"
 	"    'invitation_files', 'invitation_end', 'reload', 'configuration')),"
 	" edges AS (SELECT refclassid AS from_class, refobjid AS from_id, classid,"
 	"   objid, objsubid FROM pg_depend WHERE objid >= 16384"
