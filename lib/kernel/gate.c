@@ -78,12 +78,14 @@ static int module_rule(const struct vouch_evidence *evidence,
 		if (claim->degraded[i] == self)
 			return vouch__rule_apply(
 				verdict, VOUCH_RULE_MODULE,
-				vouch__fails(VOUCH_R_MODULE_MISSING, self, 0, 0));
+				vouch__fails(VOUCH_R_MODULE_MISSING, self, 0,
+					     0));
 	}
-	return claim->degraded_count == 0 ||
-	       vouch__rule_apply(
-		       verdict, VOUCH_RULE_MODULE,
-		       vouch__holds(VOUCH_R_MODULE_LOADED, self, 0, 0));
+	if (claim->degraded_count == 0)
+		return 1;
+	return vouch__rule_apply(
+		verdict, VOUCH_RULE_MODULE,
+		vouch__holds(VOUCH_R_MODULE_LOADED, self, 0, 0));
 }
 
 /* Every part is examined, so that a veto names all that is missing. */
@@ -113,11 +115,12 @@ static int gate_rules(const struct vouch_evidence *evidence,
 		       vouch__amendment_rules(evidence, verdict);
 	if (evidence->claim.kind < VOUCH_KIND_LOWER ||
 	    evidence->claim.kind > VOUCH_KIND_RETURN)
-		return grant_rules(evidence, verdict) &&
+		return (evidence->claim.kind != VOUCH_KIND_PROMOTION ||
+			module_rule(evidence, verdict)) &&
+		       grant_rules(evidence, verdict) &&
 		       vouch__resume_rules(evidence, verdict) &&
 		       (evidence->claim.kind != VOUCH_KIND_PROMOTION ||
-			(vouch__raise_rule(evidence, verdict) &&
-			 module_rule(evidence, verdict)));
+			vouch__raise_rule(evidence, verdict));
 	return vouch__history_rules(evidence, verdict) &&
 	       vouch__policy_rules(evidence, verdict) &&
 	       vouch__resume_rules(evidence, verdict);

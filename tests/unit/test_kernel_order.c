@@ -149,6 +149,8 @@ static void gate_renumber(struct vouch_evidence *e, const uint8_t *to)
 			map(to, e->witnesses.nodes[i].holder);
 	for (uint32_t i = 0; i < e->history.record_count; i++)
 		e->history.records[i].node = map(to, e->history.records[i].node);
+	for (uint32_t i = 0; i < e->claim.degraded_count; i++)
+		e->claim.degraded[i] = map(to, e->claim.degraded[i]);
 	e->site.holder = map(to, e->site.holder);
 	e->site.ahead = map(to, e->site.ahead);
 	e->site.newer = map(to, e->site.newer);

@@ -35,7 +35,8 @@ struct vouch_claim {
 	enum vouch_claim_kind kind;
 	uint64_t epoch; /* of the grant that a repetition records again */
 	/* The nodes whose server must have the server module, and has not shown
-	 * that the module is active. A promotion examines only its candidate. */
+	 * that the module is active. A promotion examines only its candidate.
+	 */
 	uint32_t degraded_count;
 	uint8_t degraded[VOUCH_NODES_MAX];
 };

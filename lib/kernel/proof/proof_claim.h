@@ -51,8 +51,8 @@
       e->grants[g].epoch < e->claim.epoch);
 
   predicate HasModule{L}(struct vouch_evidence *e) =
-    \forall integer n; 0 <= n < e->claim.degraded_count && n < VOUCH_NODES_MAX ==>
-      e->claim.degraded[n] != e->request.candidate;
+    \forall integer n; 0 <= n < e->claim.degraded_count &&
+      n < VOUCH_NODES_MAX ==> e->claim.degraded[n] != e->request.candidate;
 
   predicate GrantRules{L}(struct vouch_evidence *e) =
     Repeats(e) && Witnessed(e) && OfOneHistory(e) && MayBranch(e) &&
