@@ -66,11 +66,11 @@ void agent_module_require(const struct agent *agent)
 }
 
 /* The module was installed or turned on after the start of this server. */
-int fact_could_load_module(const struct agent_run *run)
+static int could_load_module(const struct agent_run *run)
 {
 	enum vouch_module_status status;
 
-	if (!vouch__module_is_required(run->config))
+	if (run->agent->guards || !vouch__module_is_required(run->config))
 		return 0;
 	status = module_status(run->agent, NULL);
 	return (status == VOUCH_MODULE_OFF ||
@@ -78,4 +78,13 @@ int fact_could_load_module(const struct agent_run *run)
 	       run->agent->engine->module_check(run->config,
 						agent_share(run->agent, 1, 6),
 						VOUCH_IGNORED) == VOUCH_OK;
+}
+
+int fact_module_needs_restart(const struct agent_run *run)
+{
+	struct vouch_terms current;
+
+	return (agent_loads_module(run) &&
+		fact_contract_is_outdated(run, &current)) ||
+	       could_load_module(run);
 }

@@ -66,10 +66,10 @@
 	FIND(contract_is_outdated, struct vouch_terms) \
 	FACT(contract_is_settled) \
 	FACT(contract_was_raised) \
-	FACT(could_load_module) \
 	FACT(has_active_module) \
 	FACT(has_old_settings) \
 	FACT(lacks_contract) \
+	FACT(module_needs_restart) \
 	FACT(writes_without_contract) \
 	/* a start or a stop */ \
 	IS(is_rejoining, agent_is_rejoining(run->agent)) \

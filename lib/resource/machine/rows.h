@@ -203,12 +203,10 @@ RUN(PROMOTE, ANY, candidate_observe)
 ROW(710, PROMOTE, ANY, IF(-has_contract), request_reject, FAILED, END)
 ROW(715, PROMOTE, PRIMARY, IF(holds_authority), none, SAME, END)
 RUN(PROMOTE, ANY, promotion_begin)
-LOG(720, PROMOTE, STANDBYS, IF(-is_guarded, could_load_module), candidate_restart, SAME, NEXT,
-    "this standby runs without the server module, so it will be restarted before its promotion (P6-S3)", JOURNAL(RESTARTS))
 LOG(722, PROMOTE, STANDBYS, IF(loads_module, contract_is_outdated, has_active_module), contract_adopt, SAME, NEXT,
     "the contract has changed, so this standby applies the new contract before its promotion (P6-S1)")
-LOG(723, PROMOTE, STANDBYS, IF(loads_module, contract_is_outdated), candidate_restart, SAME, NEXT,
-    "the server module has not applied the new contract, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
+LOG(723, PROMOTE, STANDBYS, IF(module_needs_restart), candidate_restart, SAME, NEXT,
+    "the server module is not loaded, or has not applied the new contract, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
 /* The old settings would lower k again without an announcement. */
 LOG(725, PROMOTE, ANY, IF(-is_guarded, -contract_is_settled, contract_was_raised), candidate_restart, SAME, NEXT,
     "the contract was raised, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
