@@ -17,6 +17,7 @@
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/policy_queries.h"
+#include "engines/postgresql/replication/replay.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
@@ -45,6 +46,7 @@ struct vouch_engine_admin {
 	__typeof__(vouch__pg_reload_prepare) *reload_prepare;
 	__typeof__(vouch__pg_lockout_check) *lockout_check;
 	__typeof__(vouch__pg_waiter_find) *waiter_find;
+	__typeof__(vouch__pg_delay_observe) *delay_observe;
 	__typeof__(vouch__pg_member_reload) *member_reload;
 
 	/* --- what a plan must name ---------------------------------------- */

@@ -19,7 +19,6 @@
 #include "commands/progress_wait.h"
 #include "commands/steps.h"
 #include "engines/engine_admin.h"
-#include "engines/postgresql/unprivileged.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
 #include "records/peers/peer_positions.h"
@@ -163,7 +162,8 @@ static int is_delayed(struct restart *it, uint32_t i)
 {
 	struct vouch_delay delay;
 
-	vouch__pg_delay_observe(it->config, &it->config->members[i],
+	vouch__admin_of(it->config)
+		->delay_observe(it->config, &it->config->members[i],
 				it->wait.deadline, &delay);
 	return delay.setting[0] != '\0';
 }

@@ -16,6 +16,7 @@ const struct vouch_engine_admin vouch__pg_admin = {
 	.reload_prepare = vouch__pg_reload_prepare,
 	.lockout_check = vouch__pg_lockout_check,
 	.waiter_find = vouch__pg_waiter_find,
+	.delay_observe = vouch__pg_delay_observe,
 	.member_reload = vouch__pg_member_reload,
 	.inventory_take = vouch__inventory_take,
 	.inventory_take_files = vouch__inventory_take_files,

@@ -249,6 +249,7 @@ void admin_query_entries(struct vouch_engine_admin *admin)
 	admin->access_renew = access_renew;
 	admin->waiter_find = vouch__pg_waiter_find;
 	admin->machine_observe = machine_observe;
+	admin->delay_observe = vouch__pg_delay_observe;
 	admin->server_observe = server_observe;
 	admin->failover_slots_missing = failover_slots_missing;
 	admin->inventory_take_files = inventory_take_files;
