@@ -62,7 +62,7 @@ struct vouch_config {
 	int retry_after_veto; /* after_veto=retry: asked again by the monitor */
 	int continues_alone;  /* without_standby=continue */
 	int rejoins_itself;   /* rejoin=automatic */
-	int loads_module; /* 0: off; 1: on; or VOUCH_MODULE_BY_DEFAULT */
+	int loads_module;     /* 0: off; 1: on; or VOUCH_MODULE_BY_DEFAULT */
 	int forces_synchronous_commit; /* asynchronous_writers=wait */
 	int holds_consumers;	       /* logical_consumers=wait */
 	int revokes_absent;	       /* absent_standby=revoke */

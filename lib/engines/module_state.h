@@ -25,7 +25,7 @@ struct vouch_module_state {
 	uint32_t waiting_commits;
 	uint64_t asynchronous_commits; /* since the start of the server */
 	int forces_synchronous_commit; /* asynchronous writers wait too */
-	int holds_consumers; /* logical WAL senders wait for the standbys */
+	int holds_consumers;	 /* logical WAL senders wait for the standbys */
 	int holds_subscriptions; /* so do the commits of subscriptions */
 	int holds_reads; /* clients must not see the recovered commits yet */
 };

@@ -19,6 +19,8 @@ static void on_fork(void)
 	if (strcmp(cluster_name, "skips") == 0)
 		max_wal_senders = 0;
 	if (strcmp(cluster_name, "dies") == 0)
+		raise(SIGABRT);
+	if (strcmp(cluster_name, "killed") == 0)
 		raise(SIGKILL);
 }
 

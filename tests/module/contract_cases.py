@@ -99,11 +99,16 @@ def self_test(it: Installation) -> None:
     """Another library imitates a release whose commits behave differently."""
     library, server = it.compile(TOP + "/tests/module/changed_release.c"), it.server()
     for settings, problem in ((["max_wal_senders=0"], "max_wal_senders is 0"), (["cluster_name=skips"], "a cancelled commit"),
-                              (["cluster_name=dies"], "signal 9")):
+                              (["cluster_name=dies"], "signal 6")):
         found = server.start("a", *settings, libraries=[library]).state()
         it.check_equal(f"a failed self-test leaves a working server: {problem}",
                        (found["active"], problem in found["problem"], Session(server).send("SELECT 1").outcome,
                         server.agent.run("SET vouch.contract = '1 1'")), (False, True, 1, "55P02"))
         server.stop()
+    try:
+        outcome = server.start("a", "cluster_name=killed", libraries=[library]).state()
+    except RuntimeError as error:
+        outcome = str(error)
+    it.check_equal("a self-test that is killed does not leave a server without the module", outcome, "the server did not start")
     it.run("cp", it.library, "copy.so")
     it.check_equal("a second copy of the library is harmless", server.start(libraries=[library, it.directory + "/copy.so"]).state()["active"], True)

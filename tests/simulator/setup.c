@@ -31,7 +31,8 @@ static void parameters_define(const struct schedule *schedule)
 	parameter_define("members", members);
 	parameter_define("pgdata", SIM_PGDATA);
 	parameter_define("bindir", SIM_BINDIR);
-	VOUCH_EACH (parameter, schedule->parameters, schedule->parameter_count) {
+	VOUCH_EACH (parameter, schedule->parameters,
+		    schedule->parameter_count) {
 		parameter_define(parameter->name, parameter->value);
 		names_module |= strcmp(parameter->name, "server_module") == 0;
 	}

@@ -4,6 +4,7 @@
 #include "state_fixture.h"
 
 #include "authority/held_reads.h"
+#include "records/authority/module_requirement.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/contract_file.h"
 #include "records/authority/incarnation.h"
@@ -270,6 +271,11 @@ static int removed_site_vetoes(void)
 	return sites_may_be() && site_is_malformed();
 }
 
+static int module_is_required(void)
+{
+	return vouch__module_is_required(context.config);
+}
+
 #define TESTED(row, function) [VOUCH_FILE_##row] = { function, NULL }
 /* No content prevents more than the absence does, or none concerns commits. */
 #define ABSENCE_IS_SAFE(row, why) [VOUCH_FILE_##row] = { NULL, why }
@@ -288,6 +294,7 @@ static const struct {
 	ABSENCE_IS_SAFE(ENDED, "its content only permits"),
 	COUNTS_AS_PRESENT(NO_CLIENTS, "the server refuses clients"),
 	TESTED(HELD_READS, reads_are_held),
+	TESTED(MODULE_REQUIRED, module_is_required),
 	TESTED(CONTRACT, contract_fails),
 	TESTED(CONTRACT_CHANGE, change_fails),
 	ABSENCE_IS_SAFE(AUTHORIZATION, "its content only permits"),
