@@ -30,17 +30,16 @@ void agent_reads_review(struct agent_run *run)
 		agent_held_reads_review(run);
 }
 
-static enum vouch_module_status module_status(const struct agent *agent,
-					      const struct vouch_member *member)
+static int has_module(const struct agent *agent,
+		      const struct vouch_member *member)
 {
 	struct vouch_module_state module;
 
 	return agent->engine->module_observe(
 		       &agent->config, member,
 		       agent_within(agent, agent->config.probe_timeout_ms),
-		       &module, VOUCH_IGNORED) == VOUCH_OK
-		       ? module.status
-		       : VOUCH_MODULE_UNKNOWN;
+		       &module, VOUCH_IGNORED) == VOUCH_OK &&
+	       module.status == VOUCH_MODULE_ACTIVE;
 }
 
 int agent_module_is_pending(const struct agent *agent)
@@ -57,34 +56,10 @@ void agent_module_require(const struct agent *agent)
 		return;
 	VOUCH_EACH (member, config->members,
 		    config->member_count - config->kept_count)
-		if (module_status(agent, member) != VOUCH_MODULE_ACTIVE)
+		if (!has_module(agent, member))
 			return;
 	if (AGENT_WARN(vouch__state_note_since(
 		    config, VOUCH_FILE_MODULE_REQUIRED, &warning)))
 		agent_log("every member has loaded the server module, so a "
 			  "server without it is no longer promoted (P6-S3)");
-}
-
-/* The module was installed or turned on after the start of this server. */
-static int could_load_module(const struct agent_run *run)
-{
-	enum vouch_module_status status;
-
-	if (run->agent->guards || !vouch__module_is_required(run->config))
-		return 0;
-	status = module_status(run->agent, NULL);
-	return (status == VOUCH_MODULE_OFF ||
-		status == VOUCH_MODULE_DEGRADED) &&
-	       run->agent->engine->module_check(run->config,
-						agent_share(run->agent, 1, 6),
-						VOUCH_IGNORED) == VOUCH_OK;
-}
-
-int fact_module_needs_restart(const struct agent_run *run)
-{
-	struct vouch_terms current;
-
-	return (agent_loads_module(run) &&
-		fact_contract_is_outdated(run, &current)) ||
-	       could_load_module(run);
 }

@@ -7,6 +7,7 @@
  */
 #include "resource/machine/run.h"
 #include "evidence/collect.h"
+#include "records/authority/module_requirement.h"
 #include "storage/state_file.h"
 
 enum { QUERY_MS = 2000 };
@@ -89,7 +90,7 @@ void agent_contract_follow(struct agent_run *run)
 }
 
 /* Without the grants, the recorded contract stays. */
-int fact_contract_is_outdated(const struct agent_run *run,
+static int has_other_contract(const struct agent_run *run,
 			      struct vouch_terms *current)
 {
 	struct vouch_terms own;
@@ -99,6 +100,35 @@ int fact_contract_is_outdated(const struct agent_run *run,
 				   VOUCH_IGNORED) != VOUCH_OK)
 		*current = own;
 	return !vouch__terms_equal(&own, current) || is_half_applied(run);
+}
+
+int fact_contract_is_outdated(const struct agent_run *run,
+			      struct vouch_terms *current)
+{
+	return has_other_contract(run, current);
+}
+
+/* The module was installed or turned on after the start of this server. */
+static int could_load_module(const struct agent_run *run)
+{
+	const struct vouch_engine *engine = run->agent->engine;
+	struct vouch_module_state module;
+
+	return !run->agent->guards && vouch__module_is_required(run->config) &&
+	       engine->module_observe(run->config, NULL,
+				      agent_within(run->agent, QUERY_MS),
+				      &module, VOUCH_IGNORED) == VOUCH_OK &&
+	       module.status != VOUCH_MODULE_ACTIVE &&
+	       engine->module_check(run->config, agent_share(run->agent, 1, 6),
+				    VOUCH_IGNORED) == VOUCH_OK;
+}
+
+int fact_module_needs_restart(const struct agent_run *run)
+{
+	struct vouch_terms current;
+
+	return (agent_loads_module(run) && has_other_contract(run, &current)) ||
+	       could_load_module(run);
 }
 
 /* The standby was just restarted, or its module had the contract already. */

@@ -4,6 +4,7 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <unistd.h>
 
 #include "miscadmin.h"
 #include "fmgr.h"
@@ -19,7 +20,7 @@ static void on_fork(void)
 	if (strcmp(cluster_name, "skips") == 0)
 		max_wal_senders = 0;
 	if (strcmp(cluster_name, "dies") == 0)
-		raise(SIGABRT);
+		_exit(3);
 	if (strcmp(cluster_name, "killed") == 0)
 		raise(SIGKILL);
 }

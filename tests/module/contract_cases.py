@@ -99,7 +99,7 @@ def self_test(it: Installation) -> None:
     """Another library imitates a release whose commits behave differently."""
     library, server = it.compile(TOP + "/tests/module/changed_release.c"), it.server()
     for settings, problem in ((["max_wal_senders=0"], "max_wal_senders is 0"), (["cluster_name=skips"], "a cancelled commit"),
-                              (["cluster_name=dies"], "signal 6")):
+                              (["cluster_name=dies"], "exit code 3")):
         found = server.start("a", *settings, libraries=[library]).state()
         it.check_equal(f"a failed self-test leaves a working server: {problem}",
                        (found["active"], problem in found["problem"], Session(server).send("SELECT 1").outcome,
