@@ -157,15 +157,35 @@ static enum vouch_error_code promotion_check(struct restart *it, uint32_t i,
 			    it->chosen[i], error);
 }
 
-/* Such a standby streams again only when its delay has passed. */
-static int is_delayed(struct restart *it, uint32_t i)
+static struct vouch_delay delay_of(const struct restart *it, uint32_t i)
 {
 	struct vouch_delay delay;
 
 	vouch__admin_of(it->config)
 		->delay_observe(it->config, &it->config->members[i],
 				it->wait.deadline, &delay);
-	return delay.setting[0] != '\0';
+	return delay;
+}
+
+/* A restart ends a pause, and that standby may have the only copy of rows that
+ * were deleted by mistake. So the operator must name that standby. */
+static enum vouch_error_code pause_check(struct restart *it)
+{
+	for (uint32_t i = 0; i < it->config->member_count; i++)
+		if (it->chosen[i] && delay_of(it, i).is_paused)
+			return VOUCH_FAIL(
+				it, STATE,
+				"WAL replay is paused on %s, and a restart "
+				"would end that pause. Name the nodes to "
+				"restart, or resume replay first",
+				name_of(it, i));
+	return VOUCH_OK;
+}
+
+/* Such a standby streams again only when its delay has passed. */
+static int is_delayed(struct restart *it, uint32_t i)
+{
+	return delay_of(it, i).setting[0] != '\0';
 }
 
 /* Chooses the standby with the most WAL among those that may be promoted. A
@@ -612,6 +632,7 @@ static int standbys_are_due(void *state, char *text)
 static enum vouch_error_code standbys_restart(void *state)
 {
 	struct restart *it = state;
+	const char *last = NULL;
 
 	/* A delayed standby acknowledges commits while the others restart. */
 	for (int delayed = 0; delayed <= 1; delayed++)
@@ -619,6 +640,12 @@ static enum vouch_error_code standbys_restart(void *state)
 			if (!it->chosen[i] || i == it->first_primary ||
 			    it->done[i] || (!delayed && is_delayed(it, i)))
 				continue;
+			/* The next standby might lose its module too. */
+			if (last)
+				VOUCH_TRY(module_check(&it->context,
+						       it->wait.deadline, last,
+						       0, &it->error));
+			last = name_of(it, i);
 			VOUCH_TRY(standby_restart(it, i));
 			it->lowers |= was_given_more(it, i);
 		}
@@ -774,6 +801,8 @@ enum vouch_error_code vouch__restart(struct vouch_call *call,
 		code = choose(it, nodes, node_count);
 	if (code == VOUCH_OK)
 		code = cluster_check(it);
+	if (code == VOUCH_OK && node_count == 0)
+		code = pause_check(it);
 	it->first_primary = it->primary;
 	if (code == VOUCH_OK)
 		code = vouch__steps_run(&run, &procedure, it);

@@ -212,14 +212,34 @@ static enum vouch_error_code unreached_check(struct switchover *it)
 			  target->why[0] ? " " : "", it->to);
 }
 
+/* PostgreSQL starts no WAL receiver while replay is held, so that standby would
+ * not get the primary's last WAL. */
+static enum vouch_error_code hold_check(struct switchover *it)
+{
+	struct vouch_delay delay;
+
+	vouch__admin_of(it->config)
+		->delay_observe(it->config, &it->config->members[it->to_at],
+				it->deadline, &delay);
+	if (it->is_unreached || (delay.setting[0] == '\0' && !delay.is_paused))
+		return VOUCH_OK;
+	return VOUCH_FAIL(it, STATE,
+			  "%s receives no WAL, because its replay is %s. "
+			  "Choose another node, or first let that standby "
+			  "catch up",
+			  it->to, delay.is_paused ? "paused" : "delayed");
+}
+
 static enum vouch_error_code members_check(struct switchover *it)
 {
 	const struct vouch_config *config = it->config;
 
 	members_ask(&it->context, it->deadline, it->probes);
 	it->from_at = members_primary(config, it->probes);
-	if (target_stays_cut_off(it))
+	if (target_stays_cut_off(it)) {
 		VOUCH_TRY(unreached_check(it));
+		VOUCH_TRY(hold_check(it));
+	}
 	if (it->is_unreached)
 		return VOUCH_OK;
 	if (it->from_at == config->member_count)

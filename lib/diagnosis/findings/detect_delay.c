@@ -99,7 +99,7 @@ void replay_advise(const struct look *snapshot, const char *from,
 	if (is_delayed)
 		vouch__summary_say(summary, from,
 				   "To end the delay until you set " DELAY
-				   " to %s again, run on %s:",
+				   " to %s again with ALTER SYSTEM, run on %s:",
 				   delay->setting, member->name);
 	else
 		vouch__summary_say(
