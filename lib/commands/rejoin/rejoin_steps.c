@@ -417,6 +417,23 @@ static enum vouch_error_code rejoin(struct rejoin_run *it)
 	return VOUCH_OK;
 }
 
+/* Without a ban, Pacemaker may have tried to start the server during the
+ * rejoin. That failure would keep the server stopped. */
+static int has_failures(struct rejoin_run *it)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, resource);
+
+	if (!it->context.cluster ||
+	    VOUCH_MANAGER(&it->context, resource_observe,
+			  vouch__deadline_in(REJOIN_QUERY_MS), resource,
+			  VOUCH_IGNORED) != VOUCH_OK)
+		return 0;
+	VOUCH_EACH (node, resource->nodes, resource->count)
+		if (strcmp(node->name, it->config->node) == 0)
+			return node->obstacle.kind == VOUCH_OBSTACLE_FAILURES;
+	return 0;
+}
+
 /* The ban stays while the data directory is incomplete. The next rejoin
  * lifts it. */
 static enum vouch_error_code server_return(struct rejoin_run *it,
@@ -425,8 +442,11 @@ static enum vouch_error_code server_return(struct rejoin_run *it,
 	const struct vouch_config *config = it->config;
 	struct vouch_error error = { 0 };
 
-	if (it->call->dry_run || !rejoin_is_away(config) ||
-	    vouch__rejoin_was_cut_off(config) != VOUCH_NO)
+	if (it->call->dry_run ||
+	    vouch__rejoin_was_cut_off(config) != VOUCH_NO ||
+	    !(rejoin_is_away(config) ||
+	      (code == VOUCH_OK && it->plan.kind != VOUCH_REJOIN_NOT_NEEDED &&
+	       has_failures(it))))
 		return code;
 	if (rejoin_give_back(&it->context, vouch__deadline_in(REJOIN_QUERY_MS),
 			     &error) == VOUCH_OK) {

@@ -45,7 +45,7 @@ static int is_of_postgresql(const char *path)
 }
 
 /* clang-format off */
-#define RELATION "?(t+([0-9])_)+([0-9])?([._]*)"
+#define RELATION "?(t+([0-9])_)+([0-9])?(_fsm|_vm|_init)?(.+([0-9]))"
 #define STORE "@(pg_xact|pg_commit_ts|pg_notify|pg_serial|pg_subtrans|pg_twophase|pg_multixact/@(members|offsets))"
 
 static const struct contents {
@@ -60,8 +60,8 @@ static const struct contents {
 	{ "pg_wal/summaries", "*.summary" },
 	{ "base", "@(+([0-9])|pgsql_tmp*)" },
 	{ "@(global|base/+([0-9]))",
-	  "@(" RELATION "|PG_VERSION|pg_control*|pg_filenode.map*|"
-	  "pg_internal.init*|pgsql_tmp*)" },
+	  "@(" RELATION "|PG_VERSION|pg_control?(.new)|pg_filenode.map?(.tmp)|"
+	  "pg_internal.init?(.+([0-9]))|pgsql_tmp*)" },
 	{ STORE, "+([0-9A-F])" },
 	{ "pg_multixact", "@(members|offsets)" },
 	{ "pg_logical", "@(mappings|snapshots|replorigin_checkpoint*)" },
