@@ -189,6 +189,9 @@ static void an_edited_rule_is_not_weakened(void **state)
 	access_becomes("n1=10.0.0.1 n2=10.0.0.2 n4=10.0.0.4", "",
 		       BLOCK(TLS_RULE(1) EDITED(2) TLS_RULE(4)));
 	access_becomes("n1=10.0.0.1", "disable", BLOCK(RULE(1) EDITED(2)));
+	/* Other white space is no edit, so a removed member loses its access. */
+	file_put(BLOCK(RULE(1) RULE_WITH("host\t", 2, " ")));
+	access_becomes("n1=10.0.0.1", "", BLOCK(RULE(1)));
 }
 /* clang-format on */
 

@@ -155,11 +155,13 @@ static enum vouch_error_code first_k_fit(struct change *it)
 static int list_is_due(struct change *it, char *text)
 {
 	return it->is_listed != it->stays &&
-	       vouch__step_due(text,
-			       "%s %s %s the member list. Each member then "
-			       "renews vouch's lines in pg_hba.conf.",
-			       it->stays ? "Add" : "Remove", it->member.name,
-			       it->stays ? "to" : "from");
+	       vouch__step_due(
+		       text,
+		       "%s %s %s the member list. Each member then "
+		       "renews vouch's lines in pg_hba.conf. A line that "
+		       "you have edited stays, and still grants access.",
+		       it->stays ? "Add" : "Remove", it->member.name,
+		       it->stays ? "to" : "from");
 }
 
 static enum vouch_error_code list_set(struct change *it)

@@ -12,10 +12,11 @@
 #include "engines/postgresql/rejoin/rejoin.h"
 
 #define LOOPBACK "# If a node's own name is a loopback address:"
+#define BLANKS "+([[:blank:]])"
 #define OWN_RULE                                                               \
-	"host?(ssl) \"+([!\"])\",template1,replication "                       \
-	"\"+([!\"])\"," VOUCH_PG_JOIN_ROLE                                     \
-	" +([0-9a-f.:])/@(32|128) scram-sha-256"
+	"host?(ssl)" BLANKS "\"+([!\"])\",template1,replication" BLANKS        \
+	"\"+([!\"])\"," VOUCH_PG_JOIN_ROLE BLANKS                              \
+	"+([0-9a-f.:])/@(32|128)" BLANKS "scram-sha-256*([[:space:]])"
 #define OWN_LINES "@(" OWN_RULE "|" LOOPBACK ")"
 
 static void lines_write(const struct vouch_config *config, char *list,
