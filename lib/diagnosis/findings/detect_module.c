@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* These functions detect findings about the server module. */
 #include "diagnosis/findings/detection.h"
+#include "records/authority/module_requirement.h"
 
 #define INSTALL_ADVICE "Install a build of vouch for this PostgreSQL version."
 
@@ -49,7 +50,14 @@ static void parameter_advise(const struct look *snapshot, const char *key,
 			       snapshot->config->name, key, value);
 }
 
-/* Without a cluster manager, nothing promotes a restarted primary. */
+static int lacks_primary(const struct look *snapshot)
+{
+	return members_primary(snapshot->config, snapshot->probes) ==
+	       snapshot->config->member_count;
+}
+
+/* Without a cluster manager, nothing promotes a restarted primary. Without a
+ * primary, the next promotion restarts its candidate. */
 static void restart_advise(const struct look *snapshot, uint32_t member,
 			   char command[VOUCH_TEXT_SIZE])
 {
@@ -58,6 +66,10 @@ static void restart_advise(const struct look *snapshot, uint32_t member,
 			command, VOUCH_TEXT_SIZE, "vouch stop && vouch start%s",
 			is_standby(snapshot, member) ? ""
 						     : " && vouch promote");
+	else if (lacks_primary(snapshot))
+		(void)snprintf(command, VOUCH_TEXT_SIZE,
+			       "crm_resource --cleanup --resource %s",
+			       snapshot->config->name);
 	else
 		(void)snprintf(command, VOUCH_TEXT_SIZE, "vouch restart %s",
 			       snapshot->config->members[member].name);
@@ -93,6 +105,27 @@ int detect_module_degraded(struct detection *it)
 	say(it, "PostgreSQL on %s runs without the server module: %s", it->name,
 	    module->problem);
 	fix(it, INSTALL_ADVICE " Then, on %s, run: %s", it->name, command);
+	return FOUND;
+}
+
+/* Without a primary, the first lines may only advise to wait for the last one.
+ */
+int detect_module_veto(struct detection *it)
+{
+	const struct look *snapshot = it->snapshot;
+	const struct vouch_module_state *module = &snapshot->modules[it->node];
+	char command[VOUCH_TEXT_SIZE], text[DOCTOR_TEXT_SIZE];
+
+	if (module->status != VOUCH_MODULE_DEGRADED ||
+	    !lacks_primary(snapshot) ||
+	    !vouch__module_is_required(snapshot->config))
+		return NOT_FOUND;
+	restart_advise(snapshot, it->node, command);
+	VOUCH_PRINT(text,
+		    "%s lacks the server module: %.100s. " INSTALL_ADVICE
+		    " Then, on %s, run: %.100s",
+		    it->name, module->problem, it->name, command);
+	remark(it, text);
 	return FOUND;
 }
 

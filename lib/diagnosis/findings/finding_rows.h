@@ -413,6 +413,7 @@ ROW(detect_module_degraded, EACH_NODE, CHECK("server-module", "P6-S1"),
     .also = "PostgreSQL on @n runs without the server module. To see the fix, "
 	    "run: vouch doctor",
     .advise = module_advise, .from = "server: module")
+ROW(detect_module_veto, EACH_NODE, REMARK, .from = "server: module")
 ROW(detect_module_pending, ONCE, CHECK("server-module", "P6-S1"), WARNING,
     REMARK, .from = "server: module")
 ROW(detect_held_reads, EACH_NODE, REMARK, .from = "server: held reads")
