@@ -113,7 +113,7 @@ def write(seen: dict[tuple[str, str], str]) -> None:
 
 
 def situations(report: Report, rewrite: bool, wanted: list[str], known: dict[str, Any]) -> None:
-    with lab("si") as it:
+    with lab("si", "--server-module", "on") as it:
         s = Situations(it, report, rewrite)
         s.is_well("a new cluster")
         try:

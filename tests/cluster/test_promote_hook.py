@@ -98,9 +98,12 @@ def two_at_once(report, it):
     report.check("hook: shown as an assertion, never as fencing (P6-A1a)",
                  any(f["rule"] == 350 and f["outcome"] == "holds" for f in verdict["findings"]) and
                  not any(f["rule"] == 330 and f["outcome"] == "holds" for f in verdict["findings"]), verdict)
+    standby = next(n for n in ("n2", "n3") if n != writable[0])
+    # The new primary holds reads until a standby has its WAL.
+    it.wait_for("the other standby follows", lambda: agent(it, standby, "monitor", check=False) and it.streaming(writable[0]) == 1)
+    agent(it, writable[0], "monitor", check=False)
     report.check("hook: the acknowledged row is on the new primary",
                  it.sql(writable[0], "select count(*) from acked where client = 1 and seq = 1") == "1", writable)
-    standby = next(n for n in ("n2", "n3") if n != writable[0])
     agent_and_hook(report, it, writable[0], writable[0])
     agent_and_hook(report, it, writable[0], standby)
     two_down(report, it, next(n for n in ("n2", "n3") if it.sql(n, "select pg_is_in_recovery()") == "f"))

@@ -17,13 +17,13 @@
 	ROW(READ_WITHOUT_MODULE, "a read without the server module", \
 	    "With synchronous replication and the [server module]") \
 	ROW(MANUAL_PRIMARY, "a manual primary that no agent reported", \
-	    "Commits on a server that you started or promoted manually") \
+	    "starting or promoting a server manually") \
 	ROW(ROLLBACK, "a rollback that no recorded position shows", \
 	    "a virtual machine that you roll back to a snapshot") \
 	ROW(FALSE_FENCING, "false fencing with k=0", \
-	    "had `k=0` when it was reported as fenced") \
+	    "on a suspended machine with `k=0`, if you accept data loss") \
 	ROW(ERASED_SUCCESSOR, "false fencing, and an erased successor with k=0", \
-	    "the successor has continued with `k=0`, and then loses its disk")
+	    "successor that continues with `k=0`, and loses its disk")
 /* clang-format on */
 
 /* Returns true if there has been a primary whose grant needed no majority. */

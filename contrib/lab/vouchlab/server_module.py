@@ -14,7 +14,7 @@ from .system import LabError, UsageError, run
 
 TOP = Path(__file__).resolve().parents[3]
 DIRECTORIES = [f"usr/{lib}/vouch/postgresql" for lib in ("lib*", "lib/*-linux-*", "local/lib")]
-AGENT = "usr/lib/ocf/resource.d/vouch/postgresql"
+AGENT_PAGE = "usr/share/man/man7/ocf_vouch_postgresql.7"
 # A running server has the file mapped, so the file is renamed, and never overwritten.
 FAULTS = {"restore": ":", "hide": "mv vouch.so vouch.kept", "break": "mv vouch.so vouch.kept; echo damaged >vouch.so"}
 
@@ -68,12 +68,10 @@ def is_installed(lab: Lab) -> bool:
 
 def default_of(stage: str | None) -> str | None:
     """Returns the release's default for server_module, or None if that release rejects the parameter."""
-    agent = Path(stage or "/", AGENT)
-    text = run([str(agent), "meta-data"]).stdout if agent.exists() else ""
-    found = re.search('<parameter name="server_module".*?</parameter>', text, re.S)
-    if not found:
-        return None
-    return "off" if 'default="off"' in found[0] else "on"
+    # A test may have wrapped the agent, so the parameter is read from its manual page.
+    page = Path(stage or "/", AGENT_PAGE)
+    found = re.search(r"^\.BR server_module .*default (\w+)", page.read_text("utf-8") if page.exists() else "", re.M)
+    return found[1] if found else None
 
 
 def prepare(lab: Lab) -> None:

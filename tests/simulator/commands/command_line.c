@@ -84,7 +84,13 @@ int sim_command_run(int node, const char *line)
 			slot = command;
 	if (!slot || node == SIM_NO_NODE || !sim_node_runs(node))
 		return 0;
-	rest = strdup(line);
+	/* The disk is too small by chance, and the operator then overwrites the
+	 * old data directory, as the command advises. */
+	if (asprintf(&rest, "%s%s", line,
+		     vouch__starts_with(line, "rejoin ")
+			     ? " --discard=directories"
+			     : "") < 0)
+		rest = NULL;
 	for (int i = 1; rest && i < ARGUMENTS_MAX; i++)
 		argv[i] = strsep(&rest, " ");
 	last_started = argv[1];
