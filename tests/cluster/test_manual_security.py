@@ -32,11 +32,11 @@ def have_reconnected(it: Lab, before: str) -> bool:
 
 
 def turn_on_tls(report: Report, it: Lab) -> None:
-    server, verify, resource, require, reconnect = commands("security.md", "Turn on TLS")
+    server, reload, verify, resource, require, reconnect = commands("security.md", "Turn on TLS")
     report.check("TLS: at first a connection without TLS is accepted", login(it, "n1", "sslmode=disable") == "1")
     said = it.on("n2", "vouch", "doctor", check=False).stdout
     report.check("TLS: doctor reports the replication in clear text", "in clear text" in said, said)
-    step(report, it, NODES, server)
+    step(report, it, NODES, server + reload)
     step(report, it, NODES, verify)
     report.check("TLS: vouch status reaches every member", it.becomes(lambda: survives(it)))
     step(report, it, ("n1",), resource)

@@ -200,7 +200,7 @@ def example(report: Report, count: int, path: str) -> None:
         it.sql("n1", f"alter role vouch password '{layout.password}'")
         for node in NODES:
             it.on(node, "sed", "-i", "1i hostssl all,replication vouch all scram-sha-256", PGDATA + "/pg_hba.conf")
-            it.on(node, "sh", "-ec", commands("security.md", "Turn on TLS")[0].replace(fresh.ETC, PGDATA))
+            it.on(node, "sh", "-ec", "".join(commands("security.md", "Turn on TLS")[:2]).replace(fresh.ETC, PGDATA))
         adopt(it, "passfile=" + nodeinit.PASSFILE, "sslmode=require")
         it.put("n1", "/tmp/" + os.path.basename(path), text.encode())
         load = re.search("On one node, run: (.*)", text)
