@@ -153,11 +153,11 @@ def writers(report):
             it.on("n3", "vouch", "--yes", "switchover", "n2", timeout=180)
             everybody_counts(it)
         status = [vouch(it, node, "status") for node in NODES]
-        report.check("writers: status promises no data loss again", all(map(PROMISE.search, status)) and
+        report.check("writers: status names only the module that is off", all("the server module is off" in text for text in status) and
                      "subscription" not in "".join(status), status)
         report.check("writers: after the printed statement no row is lost", failover(it, 101) == 100)
         text = vouch(it, it.promoted(), "explain")
-        report.check("writers: ... and the explanation says so", PROMISE.search(text) and "subscription" not in text, text)
+        report.check("writers: ... and the explanation says so", "the server module was off" in text and "subscription" not in text, text)
 
 
 if __name__ == "__main__":
