@@ -258,6 +258,9 @@ class Lab:
 
     def tell(self):
         """For whoever reads why a test failed: what each node that runs says of its cluster."""
+        with contextlib.suppress(FileNotFoundError), open(vouchlab.lab.Lab(self.name).path("workload.out")) as output:
+            for line in output.read().splitlines()[-8:]:
+                print("# the clients: " + line, flush=True)
         for node in vouchlab.lab.Lab(self.name).nodes:
             done = self.on(node, "vouch", "status", check=False)
             for line in done.stdout.splitlines() if done.returncode == 0 else ["says nothing"]:

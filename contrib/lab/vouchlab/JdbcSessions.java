@@ -12,6 +12,7 @@ class JdbcSessions {
 		DriverManager.getDrivers();
 		ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
 		listener.bind(UnixDomainSocketAddress.of(arguments[0]));
+		System.out.println("listening");
 		while (true) {
 			SocketChannel client = listener.accept();
 			new Thread(() -> serve(client)).start();

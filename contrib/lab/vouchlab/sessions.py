@@ -12,10 +12,9 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
-from .system import LabError, die_with_parent, in_netns, wait_for
+from .system import LabError, die_with_parent, in_netns
 
 JAR = "/usr/share/java/postgresql.jar"
-JVM_START_S = 300
 
 
 class Timeouts(NamedTuple):
@@ -108,7 +107,7 @@ def start_jvm(lab: Any) -> None:
         os.unlink(path)
     command = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", JAR,
                os.path.join(os.path.dirname(__file__), "JdbcSessions.java"), path]
-    jvm = subprocess.Popen(in_netns(lab.switch, command), preexec_fn=die_with_parent)
-    wait_for(lambda: os.path.exists(path) or jvm.poll() is not None, JVM_START_S)
-    if not os.path.exists(path):
+    jvm = subprocess.Popen(in_netns(lab.switch, command), stdout=subprocess.PIPE, preexec_fn=die_with_parent)
+    # The socket's file exists before the socket accepts connections, so only the JVM can report that it is ready.
+    if not jvm.stdout or b"listening\n" not in jvm.stdout:
         raise LabError("the JVM of the JDBC clients did not start")
