@@ -3,7 +3,8 @@
 """One monitor of the agent: one program, no library of the cluster, and at most
 twice the CPU time of a bare libpq connect-and-query. Both run in turn in the
 same lab, so that only the ratio counts; it prints what it measured. Once a minute
-a standby's monitor queues a job for the running worker, which queries the cluster."""
+a standby's monitor queues a job for the running worker, which queries the cluster.
+BESIDE=DIR names the output of contrib/stage for another commit; the two monitors are then only compared."""
 import os
 import re
 import statistics
@@ -14,6 +15,7 @@ sys.dont_write_bytecode = True
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(os.path.dirname(HERE), "cluster"))
 import advisory  # noqa: E402
+import floor_ratios  # noqa: E402
 from labtest import STAGE, TOP, lab, main  # noqa: E402
 
 RUNS = 40
@@ -54,15 +56,20 @@ def environment(it, node):
             "OCF_RESKEY_CRM_meta_interval=10000"]
 
 
-def measure(it, report, node, role, rc):
+def sample(it, node, runs):
+    """Returns for each run the exit codes and the CPU times of the monitor and of the bare query."""
     import pwd
     user = pwd.getpwnam("postgres")
     bare = "/run/connect_query"
     with open(os.path.join(TOP, "build", "tree", "tests", "bench", "connect_query"), "rb") as f:
         it.put(node, bare, f.read(), "755")
-    done = it.on(node, *environment(it, node), "/usr/bin/python3", "-c", MEASURE, str(RUNS), bare, str(user.pw_uid),
+    done = it.on(node, *environment(it, node), "/usr/bin/python3", "-c", MEASURE, str(runs), bare, str(user.pw_uid),
                  str(user.pw_gid), AGENT)
-    rows = [line.split() for line in done.stdout.splitlines()]
+    return [line.split() for line in done.stdout.splitlines()]
+
+
+def measure(it, report, node, role, rc):
+    rows = sample(it, node, RUNS)
     report.check("monitor (%s): it answers as it should" % role,
                  all(row[0] == rc and row[1] == "0" for row in rows), rows[:3])
     ours = statistics.median(float(row[2]) for row in rows)
@@ -164,9 +171,19 @@ def trace(it, report, node):
         it.wait_for("the worker has taken the renewal", lambda: it.on(node, "test", "-e", request, check=False).returncode == 1)
 
 
+def beside(report):
+    """Each round measures both commits, and every second round has the reverse order."""
+    with lab("mo") as ours, lab("mb", stage=os.environ["BESIDE"]) as other:
+        for node, role, rc in (("n1", "promoted", "8"), ("n2", "unpromoted", "0")):
+            rounds = [{it: sample(it, node, 10) for it in (ours, other)[::-1 if number % 2 else 1]} for number in range(RUNS)]
+            report.check("monitor (%s): both commits answer as they should" % role,
+                         all(row[0] == rc for one in rounds for rows in one.values() for row in rows), rounds[0])
+            times = [[statistics.median(float(row[2]) for row in one[it]) for it in (ours, other)] for one in rounds]
+            print("   monitor (%s): CPU time relative to the other commit: %s, median and quartiles of %d rounds" %
+                  (role, floor_ratios.quartiles([one / two for one, two in times], ""), RUNS), flush=True)
+
+
 def monitor(report):
-    subprocess.run(["make", "-s", "-C", os.path.join(TOP, "build", "tree"), "tests/bench/connect_query"], check=True,
-                   capture_output=True)
     report.check("monitor: the agent is not linked with the cluster's libraries",
                  not FORBIDDEN.search(subprocess.run(["ldd", STAGE + AGENT], capture_output=True, text=True,
                                                      check=True).stdout), "ldd shows one")
@@ -179,4 +196,6 @@ def monitor(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"monitor": monitor}))
+    subprocess.run(["make", "-s", "-C", os.path.join(TOP, "build", "tree"), "tests/bench/connect_query"], check=True,
+                   capture_output=True)
+    sys.exit(main({"beside": beside} if os.environ.get("BESIDE") else {"monitor": monitor}))
