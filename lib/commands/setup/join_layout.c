@@ -12,6 +12,7 @@
 #include "engines/postgresql/unprivileged.h"
 
 #define WAL "pg_wal"
+#define WAL_COPY "vouch.pg_wal"
 /* The detail of pg_wal's link once the old data directory has a copy of its
  * WAL. */
 #define WAL_IS_KEPT "copied"
@@ -325,7 +326,7 @@ static enum vouch_error_code wal_mark(struct setup_run *it)
 	return layout_record(it->config, layout, &it->error);
 }
 
-/* The link and the copy change places in one step, so that the old data
+/* The link is redirected to the copy in one step, so that the old data
  * directory is complete at any time. */
 enum vouch_error_code join_wal_keep(struct setup_run *it)
 {
@@ -335,9 +336,10 @@ enum vouch_error_code join_wal_keep(struct setup_run *it)
 	struct stat seen;
 
 	VOUCH_TRY(VOUCH_BUILD(wal, &it->error, "%s/" WAL, it->config->pgdata));
-	VOUCH_TRY(VOUCH_BUILD(copy, &it->error, "%s/vouch.pg_wal",
+	VOUCH_TRY(VOUCH_BUILD(copy, &it->error, "%s/" WAL_COPY,
 			      it->config->pgdata));
-	if (!link || lstat(wal, &seen) != 0 || !S_ISLNK(seen.st_mode))
+	if (!link || lstat(wal, &seen) != 0 || !S_ISLNK(seen.st_mode) ||
+	    vouch__path_is_same(wal, copy))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__tree_remove(files, copy));
 	if (stat(wal, &seen) == 0)
@@ -346,13 +348,8 @@ enum vouch_error_code join_wal_keep(struct setup_run *it)
 		VOUCH_TRY(vouch__tree_make(files, copy, 0700));
 	VOUCH_TRY(vouch__tree_sync(files, copy));
 	VOUCH_TRY(wal_mark(it));
-	if (renameat2(AT_FDCWD, copy, AT_FDCWD, wal, RENAME_EXCHANGE) != 0 ||
-	    unlink(copy) != 0)
-		return VOUCH_FAIL(it, IO,
-				  "could not replace symbolic link %s: "
-				  "%s",
-				  wal, strerror(errno));
-	return VOUCH_OK;
+	VOUCH_TRY(vouch__tree_link(files, WAL_COPY, wal));
+	return vouch__tree_sync(files, copy);
 }
 
 struct json_object *join_places(const struct setup_run *it)
