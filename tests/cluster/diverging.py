@@ -3,6 +3,7 @@
 import contextlib
 import os
 import pathlib
+import shutil
 import signal
 import time
 from typing import Callable, Iterator, Sequence
@@ -17,6 +18,18 @@ WANTED = "200000|0|0"
 
 def data(it: Servers, node: str = "n1") -> str:
     return it.path(node) + "/data"
+
+
+def directory(it: Servers, name: str) -> str:
+    os.mkdir(it.path(name))
+    shutil.chown(it.path(name), "postgres")
+    return it.path(name)
+
+
+def back_up(it: Servers, node: str, name: str) -> str:
+    it.postgres(PG_BIN + "pg_basebackup", "-h", "127.0.0.1", "-p", str(it.ports[node]), "-U", "vouch", "-c", "fast", "--no-sync",
+                "-D", directory(it, name))
+    return "cp -aT %s %%p && chmod 700 %%p" % it.path(name)
 
 
 def until(what: str, test: Callable[[], object], details: Callable[[], str] = str) -> bool:

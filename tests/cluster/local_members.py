@@ -35,7 +35,7 @@ class Servers:
             os.mkdir(self.path(name))
             shutil.chown(self.path(name), "postgres")
             with open(self.path(name) + ".conf", "w", encoding="utf-8") as out:
-                out.write("name=pgsql\nmanager=none\nk=%d\nmembers=%s\nbindir=%s\npgdata=%s/data\nsocket_dir=%s\n"
+                out.write("name=pgsql\nmanager=none\nserver_module=off\nk=%d\nmembers=%s\nbindir=%s\npgdata=%s/data\nsocket_dir=%s\n"
                           "state_dir=%s.state\n" % (k, members, PG_BIN.rstrip("/"), self.path(name), self.path(name),
                                                     self.path(name)))
         self.begin()

@@ -5,7 +5,6 @@ position replaces a data directory (P6-S1)."""
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 
@@ -14,24 +13,12 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
 import manual  # noqa: E402
 from backup_tools import backup_site  # noqa: E402
-from diverging import configure, data, diverge, diverged, fill, follows, forget_wal, rejoin, state_of, until  # noqa: E402
+from diverging import back_up, configure, data, directory, diverge, diverged, fill, follows, forget_wal, rejoin, state_of, until  # noqa: E402
 from labtest import PG_BIN, TOP, main  # noqa: E402
 from local_members import servers  # noqa: E402
 
 SPACE = "/var/lib/postgresql/space"
 COMMANDS = re.findall(r'clone_command="(.*)"', pathlib.Path(TOP, "contrib/doc/rejoin.md").read_text(encoding="utf-8"))
-
-
-def directory(it, name):
-    os.mkdir(it.path(name))
-    shutil.chown(it.path(name), "postgres")
-    return it.path(name)
-
-
-def back_up(it, node, name):
-    it.postgres(PG_BIN + "pg_basebackup", "-h", "127.0.0.1", "-p", str(it.ports[node]), "-U", "vouch", "-c", "fast", "--no-sync",
-                "-D", directory(it, name))
-    return "cp -aT %s %%p && chmod 700 %%p" % it.path(name)
 
 
 def foreign_wal(it):

@@ -16,7 +16,7 @@ from standbys import FUNCTIONS, SWAP_FAILS, stopped  # noqa: E402
 DISK = "/var/lib/postgresql/disk"
 SPACE = DISK + "/space"
 ROWS = "select count(*) from ledger"
-DRAFTS = "find %s/ %s -maxdepth 1 -name vouch.draft -o -name vouch.incoming -o -name vouch-base-backup" % (PGDATA, SPACE)
+DRAFTS = "find %s/ %s -maxdepth 1 -name 'vouch.draft*' -o -name vouch.incoming -o -name 'vouch-base-backup*'" % (PGDATA, SPACE)
 
 
 def shell(it, node, text):

@@ -185,6 +185,16 @@ static void old_make(void)
 
 #define DRAFT "data/" VOUCH_PG_DRAFT
 
+static struct vouch_config draft;
+
+static const char *in_draft(char path[PATH_MAX], const char *name)
+{
+	assert_true(snprintf(path, PATH_MAX, DRAFT "%s%s", places.attempt,
+			     name) > 0);
+	return path;
+}
+#define IN_DRAFT(name) in_draft((char[PATH_MAX]){ 0 }, name)
+
 static int in_place;
 
 /* Like pg_rewind, this changes the copy through its links. */
@@ -192,14 +202,15 @@ static enum vouch_error_code draft_build(void)
 {
 	int left;
 
-	VOUCH_TRY(vouch__pg_draft_begin(&files, &places));
+	VOUCH_TRY(vouch__pg_draft_begin(&files, &places, &draft));
 	VOUCH_TRY(vouch__pg_draft_fill(&files, &places, in_place));
 	left = calls_left;
 	calls_left = 0;
-	assert_true(vouch__whole_is(DRAFT "/pg_wal/" SEGMENT, "old"));
-	assert_int_equal(unlink(DRAFT "/base/1/old"), 0);
-	assert_int_equal(unlink(DRAFT "/pg_tblspc/7/PG_15_1/old"), 0);
-	database_put(DRAFT, DRAFT "/pg_wal", DRAFT "/pg_tblspc/7", "new");
+	assert_true(vouch__whole_is(IN_DRAFT("/pg_wal/" SEGMENT), "old"));
+	assert_int_equal(unlink(IN_DRAFT("/base/1/old")), 0);
+	assert_int_equal(unlink(IN_DRAFT("/pg_tblspc/7/PG_15_1/old")), 0);
+	database_put(IN_DRAFT(""), IN_DRAFT("/pg_wal"),
+		     IN_DRAFT("/pg_tblspc/7"), "new");
 	calls_left = left;
 	return vouch__pg_draft_finish(&files, &places);
 }
@@ -324,11 +335,32 @@ static void a_draft_in_place_takes_the_old_files(void **state)
 	old_make();
 	table = inode_of("data/base/1/old");
 	segment = inode_of("wal/" SEGMENT);
-	assert_int_equal(vouch__pg_draft_begin(&files, &places), VOUCH_OK);
+	assert_int_equal(vouch__pg_draft_begin(&files, &places, &draft),
+			 VOUCH_OK);
 	assert_int_equal(vouch__pg_draft_fill(&files, &places, 1), VOUCH_OK);
-	assert_int_equal(inode_of(DRAFT "/base/1/old"), table);
-	assert_int_equal(inode_of(DRAFT "/pg_wal/" SEGMENT), segment);
+	assert_int_equal(inode_of(IN_DRAFT("/base/1/old")), table);
+	assert_int_equal(inode_of(IN_DRAFT("/pg_wal/" SEGMENT)), segment);
 	assert_int_equal(access("space/PG_15_1/old", F_OK), -1);
+}
+
+static void an_earlier_attempt_reaches_no_later_one(void **state)
+{
+	char path[PATH_MAX], space[PATH_MAX];
+	VOUCH_OWNED_FD(directory) = -1;
+
+	(void)state;
+	old_make();
+	assert_int_equal(vouch__pg_draft_begin(&files, &places, &draft),
+			 VOUCH_OK);
+	directory = open(in_draft(path, ""), O_RDONLY, 0);
+	assert_true(VOUCH_FITS(space, "space/" VOUCH_PG_STAGING "%s",
+			       places.attempt));
+	assert_int_equal(draft_build(), VOUCH_OK);
+	database_put(path, path, space, "stale");
+	assert_int_equal(mkdirat(directory, "stale", 0700), -1);
+	assert_int_equal(swap(), VOUCH_OK);
+	assert_int_equal(draft_remove(), VOUCH_OK);
+	assert_int_equal(digest(0), new_digest);
 }
 
 static void an_incomplete_draft_replaces_nothing(void **state)
@@ -552,6 +584,7 @@ int main(void)
 		cmocka_unit_test(an_abandoned_draft_is_removed),
 		cmocka_unit_test(a_swap_can_be_completed),
 		cmocka_unit_test(a_draft_in_place_takes_the_old_files),
+		cmocka_unit_test(an_earlier_attempt_reaches_no_later_one),
 		cmocka_unit_test(an_incomplete_draft_replaces_nothing),
 		cmocka_unit_test(a_link_to_the_old_files_is_refused),
 		cmocka_unit_test(the_parent_need_not_be_writable),

@@ -18,7 +18,7 @@ enum { ROOM = 8 * VOUCH_PATH_SIZE, PAUSE_MS = 100 };
 /* What PostgreSQL and vouch create in a data directory, as a pattern. */
 #define OWN \
 	VOUCH_PG_SUBDIRECTORIES "|PG_VERSION|" \
-	VOUCH_PG_DRAFT "|" VOUCH_PG_INCOMING "|" \
+	VOUCH_PG_DRAFTS "|" \
 	"pg_upgrade_output.d|postmaster.pid|postmaster.opts|standby.signal|" \
 	"recovery.signal|backup_label*|backup_manifest|tablespace_map*|" \
 	"current_logfiles|autoprewarm.blocks|vouch.conf|vouch.service|" \
@@ -348,9 +348,8 @@ static enum vouch_error_code cluster_remove(const struct vouch_files *files,
 	VOUCH_TREE_PATH(global, files, pgdata, "global");
 
 	VOUCH_TRY(vouch__pg_upgrade_tablespaces_remove(files, pgdata, major));
-	VOUCH_TRY(vouch__tree_remove_matching(files, wal,
-					      "@(" VOUCH_PG_WAL_ENTRIES
-					      "|" VOUCH_PG_STAGING ")"));
+	VOUCH_TRY(vouch__tree_remove_matching(
+		files, wal, "@(" VOUCH_PG_WAL_ENTRIES "|" VOUCH_PG_DRAFTS ")"));
 	VOUCH_TRY(vouch__tree_walk(files, pgdata, &own));
 	if (original && original[0] != '\0')
 		VOUCH_TRY(vouch__tree_walk(files, pgdata, &carried));

@@ -84,6 +84,7 @@ struct vouch_pg_major {
 	uint16_t required_at; /* max_connections, and its sisters behind it */
 	uint16_t block_size_at;
 	uint16_t segment_size_at;
+	uint16_t data_checksums_at;
 	uint16_t checksum_at;
 	/* WAL pages. */
 	uint16_t page_magic;
@@ -147,6 +148,8 @@ struct vouch_pg_control {
 	uint64_t backup_start; /* not 0 until a base backup is consistent */
 	uint32_t segment_size;
 	uint32_t required[VOUCH_PG_REQUIRED];
+	uint32_t data_checksums; /* 0: off; 1: on; others: being changed */
+	int logs_hints; /* wal_log_hints of the server that wrote the WAL */
 };
 
 /* Pure. VOUCH_E_MALFORMED: another layout or impossible values;
@@ -219,6 +222,7 @@ enum { VOUCH_PG_SPACES_MAX = 256 };
 
 struct vouch_pg_space {
 	char oid[16];
+	char name[VOUCH_NAME_SIZE]; /* on the primary */
 	char here[VOUCH_PATH_SIZE];
 	char there[VOUCH_PATH_SIZE]; /* on the primary; "": it has none */
 	int is_own; /* this directory has it already, and not only the primary's
@@ -229,6 +233,7 @@ struct vouch_pg_places {
 	int major;		       /* of the primary's PostgreSQL */
 	char log[VOUCH_PATH_SIZE];     /* "": in the data directory */
 	char mounted[VOUCH_NAME_SIZE]; /* a file system in it; "": none */
+	char attempt[16]; /* ends the names of an unfinished draft */
 	uint32_t count;
 	struct vouch_pg_space spaces[VOUCH_PG_SPACES_MAX];
 };
@@ -270,6 +275,8 @@ vouch__pg_places_decode(struct json_object *json,
 
 /* The subdirectory of such a place that has its part of a draft. */
 #define VOUCH_PG_STAGING "vouch-base-backup"
+/* The pattern for `attempt`, which may be empty. */
+#define VOUCH_PG_ATTEMPT "?(." VOUCH_PG_HEX8 ")"
 
 /* What PostgreSQL and vouch create in pg_wal, as alternatives of a pattern. */
 #define VOUCH_PG_HEX4 "[0-9A-F][0-9A-F][0-9A-F][0-9A-F]"

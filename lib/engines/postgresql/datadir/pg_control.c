@@ -100,6 +100,9 @@ enum vouch_error_code vouch__pg_control_decode(
 	for (size_t i = 0; i < VOUCH_PG_REQUIRED; i++)
 		control->required[i] = vouch__pg_u32(
 			bytes + major->required_at + i * sizeof(uint32_t));
+	control->data_checksums =
+		vouch__pg_u32(bytes + major->data_checksums_at);
+	control->logs_hints = bytes[major->required_at - sizeof(uint32_t)] != 0;
 	code = values_check(control,
 			    vouch__pg_u32(bytes + major->block_size_at), error);
 	if (code != VOUCH_OK)
@@ -150,12 +153,12 @@ enum vouch_error_code vouch__pg_control_read(const struct vouch_config *config,
 /* --- Major versions --- */
 
 static const struct vouch_pg_major majors[] = {
-	{ 14, 1300, 136, 180, 224, 228, 288, 0xD10D, 0x08, 0x0f },
-	{ 15, 1300, 136, 180, 224, 228, 288, 0xD110, 0x08, 0x0f },
-	{ 16, 1300, 136, 180, 224, 228, 288, 0xD113, 0x08, 0x0f },
-	{ 17, 1700, 136, 180, 224, 228, 288, 0xD116, 0x08, 0x0f },
-	{ 18, 1800, 136, 180, 224, 228, 292, 0xD118, 0x08, 0x0f },
-	{ 19, 1905, 144, 188, 236, 240, 308, 0xD122, 0x04, 0x07 },
+	{ 14, 1300, 136, 180, 224, 228, 252, 288, 0xD10D, 0x08, 0x0f },
+	{ 15, 1300, 136, 180, 224, 228, 252, 288, 0xD110, 0x08, 0x0f },
+	{ 16, 1300, 136, 180, 224, 228, 252, 288, 0xD113, 0x08, 0x0f },
+	{ 17, 1700, 136, 180, 224, 228, 252, 288, 0xD116, 0x08, 0x0f },
+	{ 18, 1800, 136, 180, 224, 228, 252, 292, 0xD118, 0x08, 0x0f },
+	{ 19, 1905, 144, 188, 236, 240, 268, 308, 0xD122, 0x04, 0x07 },
 };
 
 enum { MAJORS = sizeof(majors) / sizeof(majors[0]) };

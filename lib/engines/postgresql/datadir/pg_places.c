@@ -176,7 +176,7 @@ enum vouch_error_code vouch__pg_places_read(const struct vouch_config *config,
 /* --- the primary's ----------------------------------------------------- */
 
 static const char spaces_sql[] =
-	"SELECT oid, pg_tablespace_location(oid) FROM pg_tablespace"
+	"SELECT oid, pg_tablespace_location(oid), spcname FROM pg_tablespace"
 	" WHERE pg_tablespace_location(oid) LIKE '/%'";
 
 static enum vouch_error_code rows_take(const PGresult *result,
@@ -201,6 +201,7 @@ static enum vouch_error_code rows_take(const PGresult *result,
 						"the path of tablespace %s is "
 						"too long",
 						oid);
+		VOUCH_PRINT(space->name, "%s", PQgetvalue(result, row, 2));
 		if (space->here[0] == '\0')
 			memcpy(space->here, space->there, sizeof(space->here));
 	}
@@ -297,8 +298,8 @@ static int content_visit(void *context, int directory, const char *name,
 	struct content *it = context;
 
 	(void)directory;
-	if (vouch__is_one_of(name,
-			     VOUCH_LIST(VOUCH_PG_STAGING, "lost+found")) ||
+	if (fnmatch("@(" VOUCH_PG_STAGING VOUCH_PG_ATTEMPT "|lost+found)", name,
+		    FNM_EXTMATCH) == 0 ||
 	    (it->own[0] != '\0' &&
 	     fnmatch("PG_[0-9][0-9]_[0-9]*", name, 0) == 0))
 		return 1;
@@ -360,7 +361,8 @@ static enum vouch_error_code place_check(const struct vouch_config *config,
 
 static int has_room_to_stage(const char *path)
 {
-	return strlen(path) + sizeof("/" VOUCH_PG_STAGING) <= VOUCH_PATH_SIZE;
+	return strlen(path) + sizeof("/" VOUCH_PG_STAGING ".01234567") <=
+	       VOUCH_PATH_SIZE;
 }
 
 enum vouch_error_code vouch__pg_places_check(

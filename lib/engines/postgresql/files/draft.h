@@ -7,6 +7,10 @@
  * and each tablespace hold their part of the draft in a subdirectory. So each
  * of them can be a mount point or a link, in a parent that is not writable.
  *
+ * Until it is finished, a draft has names that no other attempt uses. An
+ * abandoned draft is removed, and never renamed or reused. So a program that
+ * still has its path, or a descriptor in it, cannot reach a later draft.
+ *
  *   1. vouch__pg_draft_begin()
  *   2. pg_basebackup, or vouch__pg_draft_fill() and pg_rewind
  *   3. vouch__pg_draft_finish(); the old directory is still unchanged, unless
@@ -26,6 +30,10 @@
  * The parts in other places have the name VOUCH_PG_STAGING. */
 #define VOUCH_PG_DRAFT "vouch.draft"
 #define VOUCH_PG_INCOMING "vouch.incoming"
+/* All names of drafts and their parts, as alternatives of a pattern. */
+#define VOUCH_PG_DRAFTS                                                        \
+	VOUCH_PG_DRAFT VOUCH_PG_ATTEMPT "|" VOUCH_PG_INCOMING                  \
+					"|" VOUCH_PG_STAGING VOUCH_PG_ATTEMPT
 
 /* The directories that PostgreSQL creates, as alternatives of a pattern. */
 #define VOUCH_PG_SUBDIRECTORIES                                                \
@@ -44,30 +52,38 @@ int vouch__pg_is_draft_name(const char *name);
 /* Returns true if the data directory has a draft, complete or not. */
 int vouch__pg_draft_exists(const struct vouch_config *config);
 
-/* Describes the draft as a data directory with the old one's settings. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_draft_config(const struct vouch_config *config,
-		       struct vouch_config *draft, struct vouch_error *error);
-
 typedef enum vouch_error_code
 vouch_draft_step(const struct vouch_files *files,
 		 const struct vouch_pg_places *places);
 
-/* Creates an empty draft, in the place of an earlier one. */
-VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_begin;
+/* Removes earlier drafts, and creates an empty one. `draft` describes it as a
+ * data directory with the old one's settings. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_draft_begin(const struct vouch_files *files,
+		      struct vouch_pg_places *places,
+		      struct vouch_config *draft);
+/* Finds the draft's part in a WAL directory or a tablespace, without links. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_staging_find(const struct vouch_files *files,
+		       const struct vouch_pg_places *places, const char *place,
+		       char real[PATH_MAX]);
 /* Copies the old database into the draft. No link leads out of that copy. With
  * `in_place`, PostgreSQL's files are moved instead. That needs no space, and
  * leaves the data directory without pg_control, so that no server can start. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_draft_fill(const struct vouch_files *files,
 		     const struct vouch_pg_places *places, int in_place);
+/* Links a restored backup to the tablespaces in the draft's parts. */
+VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_link;
 /* Moves the WAL and the tablespaces of a restored backup to the draft's parts.
  */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_gather;
 /* Fails if a link of the draft leads to the old WAL or an old tablespace. */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_check;
-/* Gives the draft's links their final targets, and makes it durable. */
-VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_finish;
+/* Gives the draft its final names and link targets, and makes it durable. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_draft_finish(const struct vouch_files *files,
+		       struct vouch_pg_places *places);
 /* Removes the old files, and moves the draft's files into their place. There is
  * no pg_control in between, so that no server can start. */
 VOUCH_MUST_CHECK vouch_draft_step vouch__pg_draft_swap;

@@ -5,34 +5,29 @@
 #include <fnmatch.h>
 
 #include "common/file_system.h"
+#include "common/os/processes.h"
 #include "engines/postgresql/inventory/inventory.h"
 
 #define CONTROL "global/pg_control"
 
 int vouch__pg_is_draft_name(const char *name)
 {
-	return vouch__is_one_of(name,
-				VOUCH_LIST(VOUCH_PG_DRAFT, VOUCH_PG_INCOMING,
-					   VOUCH_PG_STAGING));
+	return fnmatch("@(" VOUCH_PG_DRAFTS ")", name, FNM_EXTMATCH) == 0;
 }
 
 int vouch__pg_draft_exists(const struct vouch_config *config)
 {
-	return vouch__pg_file_exists(config, VOUCH_PG_DRAFT) ||
-	       vouch__pg_file_exists(config, VOUCH_PG_INCOMING);
+	VOUCH_EACH_ENTRY (entry, config->pgdata)
+		if (vouch__pg_is_draft_name(entry->d_name))
+			return 1;
+	return 0;
 }
 
-enum vouch_error_code vouch__pg_draft_config(const struct vouch_config *config,
-					     struct vouch_config *draft,
-					     struct vouch_error *error)
-{
-	*draft = *config;
-	if (config->config_file[0] == '\0')
-		VOUCH_TRY(VOUCH_BUILD(draft->config_file, error,
-				      "%s/postgresql.conf", config->pgdata));
-	return VOUCH_BUILD(draft->pgdata, error, "%s/" VOUCH_PG_DRAFT,
-			   config->pgdata);
-}
+/* Declares `path` as the draft's directory in the data directory. */
+#define DRAFT_PATH(path, files, places)                                        \
+	char path[PATH_MAX];                                                   \
+	VOUCH_TRY(VOUCH_BUILD(path, (files)->error, "%s/" VOUCH_PG_DRAFT "%s", \
+			      (files)->config->pgdata, (places)->attempt))
 
 static int matches(const char *pattern, const char *path)
 {
@@ -55,7 +50,7 @@ static const struct contents {
 	  "@(" VOUCH_PG_HEX8 "@(.history|" VOUCH_PG_HEX8 VOUCH_PG_HEX8
 	  "?(.partial|." VOUCH_PG_HEX8 ".backup))?(.unarchived|.new|.tmp)|"
 	  "archive_status|summaries|xlogtemp.*|RECOVERYXLOG*|RECOVERYHISTORY*|"
-	  "vouch-asked.*|vouch-fetched|" VOUCH_PG_STAGING ")" },
+	  "vouch-asked.*|vouch-fetched|" VOUCH_PG_DRAFTS ")" },
 	{ "pg_wal/archive_status", "*.@(ready|done|hidden)?(.new)" },
 	{ "pg_wal/summaries", "*.summary" },
 	{ "base", "@(+([0-9])|pgsql_tmp*)" },
@@ -122,6 +117,7 @@ static enum vouch_error_code presence_check(const struct vouch_files *files,
 
 struct part {
 	const struct vouch_files *files;
+	const char *draft, *attempt;
 	const char *place;
 	const char *pattern; /* the database's entries; all others stay */
 	char staging[PATH_MAX];
@@ -136,10 +132,10 @@ static enum vouch_error_code part_run(struct part *part, const char *link,
 	const struct vouch_files *files = part->files;
 
 	VOUCH_TRY(VOUCH_BUILD(part->staging, files->error,
-			      "%s/" VOUCH_PG_STAGING, part->place));
-	VOUCH_TRY(VOUCH_BUILD(part->link, files->error,
-			      "%s/" VOUCH_PG_DRAFT "/%s%s",
-			      files->config->pgdata, link, oid));
+			      "%s/" VOUCH_PG_STAGING "%s", part->place,
+			      part->attempt));
+	VOUCH_TRY(VOUCH_BUILD(part->link, files->error, "%s/%s%s", part->draft,
+			      link, oid));
 	return work(part);
 }
 
@@ -147,7 +143,10 @@ static enum vouch_error_code each_part(const struct vouch_files *files,
 				       const struct vouch_pg_places *places,
 				       part_work *work)
 {
+	DRAFT_PATH(draft, files, places);
 	struct part part = { .files = files,
+			     .draft = draft,
+			     .attempt = places->attempt,
 			     .place = places->log,
 			     .pattern = "@(" VOUCH_PG_WAL_ENTRIES ")" };
 	char version[32];
@@ -179,7 +178,8 @@ static enum vouch_error_code all_sync(const struct vouch_files *files,
 
 static enum vouch_error_code staging_remove(const struct part *part)
 {
-	return vouch__tree_remove(part->files, part->staging);
+	return vouch__tree_remove_matching(part->files, part->place,
+					   "@(" VOUCH_PG_DRAFTS ")");
 }
 
 /* The part in the data directory goes last, since it shows that others exist.
@@ -190,8 +190,7 @@ vouch__pg_draft_remove(const struct vouch_files *files,
 {
 	VOUCH_TRY(each_part(files, places, staging_remove));
 	return vouch__tree_remove_matching(files, files->config->pgdata,
-					   "@(" VOUCH_PG_DRAFT
-					   "|" VOUCH_PG_INCOMING ")");
+					   "@(" VOUCH_PG_DRAFTS ")");
 }
 
 enum vouch_error_code vouch__pg_draft_tidy(const struct vouch_files *files)
@@ -210,21 +209,54 @@ static enum vouch_error_code staging_make(const struct part *part)
 	return vouch__tree_make(part->files, part->staging, 0700);
 }
 
+static enum vouch_error_code attempt_name(const struct vouch_config *config,
+					  struct vouch_pg_places *places,
+					  struct vouch_config *draft,
+					  struct vouch_error *error)
+{
+	uint32_t number;
+
+	if (!vouch__random_fill(&number, sizeof(number)))
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not generate a random name: %m");
+	VOUCH_PRINT(places->attempt, ".%08" PRIX32, number);
+	*draft = *config;
+	if (config->config_file[0] == '\0')
+		VOUCH_TRY(VOUCH_BUILD(draft->config_file, error,
+				      "%s/postgresql.conf", config->pgdata));
+	return VOUCH_BUILD(draft->pgdata, error, "%s/" VOUCH_PG_DRAFT "%s",
+			   config->pgdata, places->attempt);
+}
+
 /* PostgreSQL's programs take group access from the directory's mode. */
-enum vouch_error_code
-vouch__pg_draft_begin(const struct vouch_files *files,
-		      const struct vouch_pg_places *places)
+enum vouch_error_code vouch__pg_draft_begin(const struct vouch_files *files,
+					    struct vouch_pg_places *places,
+					    struct vouch_config *draft)
 {
 	const char *pgdata = files->config->pgdata;
-	VOUCH_TREE_PATH(draft, files, pgdata, VOUCH_PG_DRAFT);
 	mode_t mode;
 
+	VOUCH_TRY(attempt_name(files->config, places, draft, files->error));
 	VOUCH_TRY(vouch__pg_draft_remove(files, places));
 	VOUCH_TRY(vouch__tree_make(files, pgdata, 0700));
 	VOUCH_TRY(vouch__tree_mode(files, pgdata, VOUCH_FOLLOW_TOP, &mode));
-	VOUCH_TRY(vouch__tree_make(files, draft, 0700));
-	VOUCH_TRY(vouch__tree_chmod(files, draft, mode & 02750));
+	VOUCH_TRY(vouch__tree_make(files, draft->pgdata, 0700));
+	VOUCH_TRY(vouch__tree_chmod(files, draft->pgdata, mode & 02750));
 	return each_part(files, places, staging_make);
+}
+
+/* pg_basebackup would resolve ".." without regard to links. */
+enum vouch_error_code
+vouch__pg_staging_find(const struct vouch_files *files,
+		       const struct vouch_pg_places *places, const char *place,
+		       char real[PATH_MAX])
+{
+	char path[PATH_MAX];
+
+	VOUCH_TRY(VOUCH_BUILD(path, files->error, "%s/" VOUCH_PG_STAGING "%s",
+			      place, places->attempt));
+	return realpath(path, real) ? VOUCH_OK
+				    : vouch__tree_fail(files, "access", path);
 }
 
 /* --- the copy that pg_rewind works on ------------------------------------- */
@@ -336,7 +368,7 @@ enum vouch_error_code vouch__pg_draft_fill(const struct vouch_files *files,
 					   const struct vouch_pg_places *places,
 					   int in_place)
 {
-	VOUCH_TREE_PATH(draft, files, files->config->pgdata, VOUCH_PG_DRAFT);
+	DRAFT_PATH(draft, files, places);
 	const struct filling filling = { draft,
 					 "@(" VOUCH_PG_SUBDIRECTORIES ")",
 					 in_place };
@@ -369,8 +401,9 @@ enum vouch_error_code
 vouch__pg_draft_check(const struct vouch_files *files,
 		      const struct vouch_pg_places *places)
 {
-	VOUCH_TRY(presence_check(files, files->config->pgdata,
-				 VOUCH_PG_DRAFT "/" CONTROL));
+	DRAFT_PATH(draft, files, places);
+
+	VOUCH_TRY(presence_check(files, draft, CONTROL));
 	return each_part(files, places, link_check);
 }
 
@@ -383,16 +416,18 @@ static enum vouch_error_code duplicate_remove(const struct part *part)
 
 	if (!inner || strstr(inner, ".."))
 		return VOUCH_OK;
-	VOUCH_TRY(VOUCH_BUILD(path, part->files->error,
-			      "%s/" VOUCH_PG_DRAFT "/%s", pgdata, inner));
+	VOUCH_TRY(VOUCH_BUILD(path, part->files->error, "%s/%s", part->draft,
+			      inner));
 	return vouch__tree_remove_matching(part->files, path, part->pattern);
 }
 
 static enum vouch_error_code part_finish(const struct part *part)
 {
+	VOUCH_TREE_PATH(finished, part->files, part->place, VOUCH_PG_STAGING);
 	mode_t mode;
 
 	VOUCH_TRY(duplicate_remove(part));
+	VOUCH_TRY(vouch__tree_rename(part->files, part->staging, finished));
 	VOUCH_TRY(vouch__tree_mode(part->files, part->link, VOUCH_FOLLOW_NONE,
 				   &mode));
 	return mode == 0
@@ -400,12 +435,16 @@ static enum vouch_error_code part_finish(const struct part *part)
 		       : vouch__tree_link(part->files, part->place, part->link);
 }
 
-enum vouch_error_code
-vouch__pg_draft_finish(const struct vouch_files *files,
-		       const struct vouch_pg_places *places)
+enum vouch_error_code vouch__pg_draft_finish(const struct vouch_files *files,
+					     struct vouch_pg_places *places)
 {
+	VOUCH_TREE_PATH(finished, files, files->config->pgdata, VOUCH_PG_DRAFT);
+	DRAFT_PATH(draft, files, places);
+
 	VOUCH_TRY(vouch__pg_draft_check(files, places));
 	VOUCH_TRY(each_part(files, places, part_finish));
+	VOUCH_TRY(vouch__tree_rename(files, draft, finished));
+	places->attempt[0] = '\0';
 	return all_sync(files, places);
 }
 
@@ -552,6 +591,24 @@ static enum vouch_error_code move_up(const struct vouch_files *files,
 static enum vouch_error_code part_move_up(const struct part *part)
 {
 	return move_up(part->files, part->staging, part->place, part->pattern);
+}
+
+static enum vouch_error_code part_link(const struct part *part)
+{
+	return vouch__pg_directory_is_empty(part->staging)
+		       ? VOUCH_OK
+		       : vouch__tree_link(part->files, part->staging,
+					  part->link);
+}
+
+/* With tablespace_map, the server would link to the primary's locations. */
+enum vouch_error_code vouch__pg_draft_link(const struct vouch_files *files,
+					   const struct vouch_pg_places *places)
+{
+	DRAFT_PATH(draft, files, places);
+
+	VOUCH_TRY(vouch__tree_remove_matching(files, draft, "tablespace_map"));
+	return each_part(files, places, part_link);
 }
 
 static enum vouch_error_code part_gather(const struct part *part)

@@ -17,6 +17,10 @@
 
 enum { COMPARE_MS = 30000 };
 
+/* No quoting would suit every command, such as one with ssh. */
+#define PLAIN VOUCH_ALPHANUMERIC "/._+-"
+#define PGBACKREST "pgbackrest "
+
 /* $1 is the draft, $2 this node's address, and $3 the command. */
 static const char restore_script[] =
 	"c=${3//%h/\"$2\"}; exec sh -c \"${c//%p/\"$1\"}\"";
@@ -51,11 +55,13 @@ static const char replay_script[] =
 /* The old WAL may have diverged. Without pg_control, a command that restores
  * nothing cannot pass for a success. */
 static enum vouch_error_code old_offer(const struct vouch_files *files,
+				       const struct vouch_pg_places *places,
 				       const char *draft, int in_place)
 {
 	VOUCH_LOCAL(struct vouch_pg_places, none);
 	VOUCH_TREE_PATH(control, files, draft, "global/pg_control");
 
+	VOUCH_COPY(none->attempt, places->attempt);
 	VOUCH_TRY(vouch__pg_draft_fill(files, none, in_place));
 	VOUCH_TRY(vouch__tree_remove(files, control));
 	return vouch__tree_remove_matching(files, draft,
@@ -158,27 +164,127 @@ static void line_report(void *clone, const char *line)
 	((const struct vouch_pg_clone *)clone)->report(line);
 }
 
+/* Writes a word of the command for one tablespace. */
+static enum vouch_error_code word_put(const struct vouch_files *files,
+				      const struct vouch_pg_places *places,
+				      const struct vouch_pg_space *space,
+				      const char *word, size_t length,
+				      FILE *out)
+{
+	static const char letters[] = "not";
+	char path[PATH_MAX];
+	const char *const values[] = { space->name, space->oid, path };
+
+	VOUCH_TRY(vouch__pg_staging_find(files, places, space->here, path));
+	for (size_t i = 0; i < length; i++) {
+		const char *letter = word[i] == '%' && i + 1 < length
+					     ? strchr(letters, word[i + 1])
+					     : NULL;
+
+		if (!letter) {
+			(void)fputc(word[i], out);
+			continue;
+		}
+		if (!vouch__consists_of(values[letter - letters], PLAIN))
+			return vouch__error_set(
+				files->error, VOUCH_E_CONFIG,
+				"clone_command needs tablespaces without "
+				"spaces or special characters in their names "
+				"and locations");
+		(void)fputs(values[letter - letters], out);
+		i++;
+	}
+	return VOUCH_OK;
+}
+
+/* Writes the text, and repeats each word that contains %t for each tablespace.
+ */
+static enum vouch_error_code words_put(const struct vouch_files *files,
+				       const struct vouch_pg_places *places,
+				       const char *text, FILE *out)
+{
+	for (size_t length; *text != '\0'; text += length) {
+		int count = 0;
+
+		length = strcspn(text, " \t';&|()");
+		if (!memmem(text, length, "%t", 2)) {
+			length += length == 0;
+			(void)fwrite(text, 1, length, out);
+			continue;
+		}
+		VOUCH_EACH (space, places->spaces, places->count) {
+			if (space->there[0] == '\0')
+				continue;
+			(void)fputs(count++ > 0 ? " " : "", out);
+			VOUCH_TRY(word_put(files, places, space, text, length,
+					   out));
+		}
+	}
+	return VOUCH_OK;
+}
+
+/* Unless it is told otherwise, a backup tool writes each tablespace to its
+ * location. A restore that cannot be ended would overwrite a later clone there.
+ */
+static enum vouch_error_code command_put(const struct vouch_files *files,
+					 const struct vouch_pg_places *places,
+					 FILE *out)
+{
+	const char *rest = files->config->clone_command;
+	int is_mapped = strstr(rest, "%t") != NULL;
+
+	if (!is_mapped && vouch__starts_with(rest, PGBACKREST)) {
+		VOUCH_TRY(words_put(files, places,
+				    PGBACKREST "--tablespace-map=%o=%t ", out));
+		rest += strlen(PGBACKREST);
+		is_mapped = 1;
+	}
+	VOUCH_EACH (space, places->spaces, places->count)
+		if (!is_mapped && space->there[0] != '\0')
+			return vouch__error_set(
+				files->error, VOUCH_E_CONFIG,
+				"with tablespaces, clone_command must restore "
+				"them into %%t (see vouch.conf(5))");
+	return words_put(files, places, rest, out);
+}
+
+static enum vouch_error_code command_make(const struct vouch_files *files,
+					  const struct vouch_pg_places *places,
+					  char **command)
+{
+	size_t size;
+	FILE *out = open_memstream(command, &size);
+	enum vouch_error_code code;
+
+	if (!out)
+		return VOUCH_NO_MEMORY(files->error);
+	code = command_put(files, places, out);
+	*command = vouch__stream_finish(out, command);
+	return *command ? code : VOUCH_NO_MEMORY(files->error);
+}
+
 enum vouch_error_code
 vouch__pg_restore_draft(const struct vouch_files *files,
 			const struct vouch_pg_clone *clone,
-			const struct vouch_pg_places *places)
+			struct vouch_pg_places *places)
 {
 	const struct vouch_config *config = files->config;
 	VOUCH_LOCAL(struct vouch_config, draft);
+	VOUCH_OWNED_TEXT(command) = NULL;
 
-	/* No quoting of %p would suit every command, such as one with ssh. */
-	if (!vouch__consists_of(config->pgdata, VOUCH_ALPHANUMERIC "/._+-"))
+	if (!vouch__consists_of(config->pgdata, PLAIN))
 		return vouch__error_set(files->error, VOUCH_E_CONFIG,
 					"clone_command needs a pgdata without "
 					"spaces or special characters");
-	VOUCH_TRY(vouch__pg_draft_config(config, draft, files->error));
+	VOUCH_TRY(vouch__pg_draft_begin(files, places, draft));
+	VOUCH_TRY(command_make(files, places, &command));
 	/* The old data directory may be gone by the time of the replay. */
 	if (vouch__path_below(draft->config_file, config->pgdata))
 		draft->config_file[0] = '\0';
-	VOUCH_TRY(vouch__pg_draft_begin(files, places));
 	if (vouch__pg_restores_delta(config) &&
 	    vouch__pg_file_exists(config, "global/pg_control"))
-		VOUCH_TRY(old_offer(files, draft->pgdata, clone->in_place));
+		VOUCH_TRY(old_offer(files, places, draft->pgdata,
+				    clone->in_place));
 	if (clone->in_place)
 		VOUCH_TRY(vouch__pg_old_remove(files, places));
 	if (vouch__pg_shell_listen(
@@ -186,10 +292,11 @@ vouch__pg_restore_draft(const struct vouch_files *files,
 		    VOUCH_LIST("/bin/bash", "-c", restore_script, "bash",
 			       draft->pgdata,
 			       vouch__config_member(config, config->node)->host,
-			       config->clone_command),
+			       command),
 		    files->deadline, line_report, (void *)clone,
 		    files->error) != VOUCH_OK)
 		return vouch__error_prefix(files->error, "clone_command");
+	VOUCH_TRY(vouch__pg_draft_link(files, places));
 	VOUCH_TRY(replay(VOUCH_FILES(draft, files->deadline, files->error),
 			 clone));
 	VOUCH_TRY(vouch__pg_draft_gather(files, places));

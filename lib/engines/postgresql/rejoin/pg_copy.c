@@ -29,7 +29,7 @@ static enum vouch_error_code length_check(const struct vouch_config *config,
 
 	if (VOUCH_BUILD(longest, error,
 			"%s/" VOUCH_PG_DRAFT
-			"/pg_wal/archive_status/%024d.done",
+			".01234567/pg_wal/archive_status/%024d.done",
 			config->pgdata, 0) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_LIMIT,
@@ -68,17 +68,6 @@ enum vouch_error_code vouch__pg_copy_check(const struct vouch_config *config,
 	return vouch__pg_places_check(config, places, deadline, error);
 }
 
-/* pg_basebackup would resolve ".." without regard to links. */
-static enum vouch_error_code staging_find(const struct vouch_files *files,
-					  const char *place,
-					  char real[PATH_MAX])
-{
-	VOUCH_TREE_PATH(path, files, place, VOUCH_PG_STAGING);
-
-	return realpath(path, real) ? VOUCH_OK
-				    : vouch__tree_fail(files, "access", path);
-}
-
 /* pg_basebackup's THERE=HERE, where an equals sign in a path is escaped. */
 static void mapping_make(const char *there, const char *here,
 			 char text[MAPPING_ROOM])
@@ -95,12 +84,13 @@ static void mapping_make(const char *there, const char *here,
 	text[used] = '\0';
 }
 
-static enum vouch_error_code directory_fetch(
-	const struct vouch_files *files, const struct vouch_pg_clone *clone,
-	const struct vouch_member *member, const struct vouch_pg_places *places)
+static enum vouch_error_code
+directory_fetch(const struct vouch_files *files,
+		const struct vouch_pg_clone *clone,
+		const struct vouch_member *member,
+		const struct vouch_pg_places *places, const char *draft)
 {
 	const struct vouch_config *config = files->config;
-	VOUCH_TREE_PATH(draft, files, config->pgdata, VOUCH_PG_DRAFT);
 	VOUCH_LOCAL(char[VOUCH_PG_SPACES_MAX][MAPPING_ROOM], mappings);
 	char program[PATH_ROOM], slot[VOUCH_NAME_SIZE];
 	char wal[PATH_MAX], here[PATH_MAX], rate[32];
@@ -132,7 +122,8 @@ static enum vouch_error_code directory_fetch(
 	if (config->clone_rate_mb > 0)
 		argv[count++] = rate;
 	if (places->log[0] != '\0') {
-		VOUCH_TRY(staging_find(files, places->log, wal));
+		VOUCH_TRY(vouch__pg_staging_find(files, places, places->log,
+						 wal));
 		argv[count++] = "--waldir";
 		argv[count++] = wal;
 	}
@@ -141,7 +132,8 @@ static enum vouch_error_code directory_fetch(
 
 		if (space->there[0] == '\0')
 			continue;
-		VOUCH_TRY(staging_find(files, space->here, here));
+		VOUCH_TRY(vouch__pg_staging_find(files, places, space->here,
+						 here));
 		mapping_make(space->there, here, (*mappings)[i]);
 		argv[count++] = "--tablespace-mapping";
 		argv[count++] = (*mappings)[i];
@@ -157,13 +149,12 @@ static enum vouch_error_code backup_draft(const struct vouch_files *files,
 {
 	VOUCH_LOCAL(struct vouch_config, draft);
 
-	VOUCH_TRY(vouch__pg_draft_config(files->config, draft, files->error));
 	VOUCH_TRY(vouch__pg_places_ask(files->config, member, files->deadline,
 				       places, files->error));
 	if (clone->in_place)
 		VOUCH_TRY(vouch__pg_old_remove(files, places));
-	VOUCH_TRY(vouch__pg_draft_begin(files, places));
-	VOUCH_TRY(directory_fetch(files, clone, member, places));
+	VOUCH_TRY(vouch__pg_draft_begin(files, places, draft));
+	VOUCH_TRY(directory_fetch(files, clone, member, places, draft->pgdata));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", files->error));
 	return vouch__pg_draft_finish(files, places);
 }

@@ -18,6 +18,9 @@
 
 enum { PATH_ROOM = VOUCH_PATH_SIZE + 64, PAUSE_MS = 200 };
 
+#define CHECKSUMS_DIFFER                                                       \
+	"this node and the primary have different settings for data checksums"
+
 enum vouch_error_code vouch__pg_source_make(const struct vouch_config *config,
 					    const struct vouch_member *member,
 					    char text[VOUCH_PG_SOURCE_ROOM],
@@ -128,15 +131,20 @@ static enum vouch_error_code recover_alone(const struct vouch_config *config,
 }
 
 static const char checkpoint_sql[] =
-	"SELECT timeline_id = ('x' || substr(pg_walfile_name("
-	"pg_current_wal_insert_lsn()), 1, 8))::bit(32)::bigint"
+	"SELECT (current_setting('server_version_num')::int >= 160000 OR"
+	" timeline_id = ('x' || substr(pg_walfile_name("
+	"pg_current_wal_insert_lsn()), 1, 8))::bit(32)::bigint) AND"
+	" (full_page_writes OR current_setting('full_page_writes') = 'off')"
 	" FROM pg_control_checkpoint()";
 
 /* pg_rewind takes the primary's timeline from its last checkpoint, up to
  * version 15. Before the first one after a promotion that is the former
- * timeline, and the rewound server would not start. That checkpoint is spread
- * over minutes. The members' role can hasten it only by requesting a base
- * backup, which ends when its connection is closed. */
+ * timeline, and the rewound server would not start. In any version, a page that
+ * is copied while it is written needs an image since that checkpoint.
+ *
+ * The next checkpoint is spread over minutes. The members' role can hasten it
+ * only by requesting a base backup, which ends when its connection is closed.
+ */
 static enum vouch_error_code checkpoint_await(const struct vouch_config *config,
 					      const struct vouch_member *member,
 					      struct vouch_deadline deadline,
@@ -274,39 +282,54 @@ vouch__pg_rewind_prepare(const struct vouch_config *config,
 	return checkpoint_await(config, member, deadline, report, error);
 }
 
+/* pg_rewind installs the primary's pg_control, whichever pages it has kept. */
+static enum vouch_error_code
+checksums_check(const struct vouch_config *draft,
+		const struct vouch_pg_control *before,
+		struct vouch_error *error)
+{
+	struct vouch_pg_control after;
+
+	VOUCH_TRY(vouch__pg_control_read(draft, &after, error));
+	if (after.data_checksums == before->data_checksums)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_STATE, CHECKSUMS_DIFFER);
+}
+
 enum vouch_error_code
 vouch__pg_rewind_draft(const struct vouch_config *config,
 		       const struct vouch_member *member,
-		       const struct vouch_pg_places *places, int in_place,
+		       const struct vouch_pg_places *known, int in_place,
 		       uint64_t fork_lsn, struct vouch_deadline deadline,
 		       vouch_tell *report, struct vouch_error *error)
 {
 	const struct vouch_files files = { config, deadline, error };
 	VOUCH_LOCAL(struct vouch_config, draft);
+	VOUCH_LOCAL(struct vouch_pg_places, places);
+	struct vouch_pg_control before;
 
-	VOUCH_TRY(vouch__pg_draft_config(config, draft, error));
+	*places = *known;
+	VOUCH_TRY(vouch__pg_control_read(config, &before, error));
 	VOUCH_TRY(vouch__pg_rewind_prepare(config, member, deadline, report,
 					   error));
-	VOUCH_TRY(vouch__pg_draft_begin(&files, places));
+	VOUCH_TRY(vouch__pg_draft_begin(&files, places, draft));
 	VOUCH_TRY(vouch__pg_draft_fill(&files, places, in_place));
 	VOUCH_TRY(recover_alone(draft, fork_lsn, deadline, error));
 	/* Replaying CREATE TABLESPACE points the link at the old files. */
 	VOUCH_TRY(vouch__pg_draft_check(&files, places));
 	VOUCH_TRY(program_run(draft, member, deadline, report, error));
+	VOUCH_TRY(checksums_check(draft, &before, error));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
 	return vouch__pg_draft_finish(&files, places);
 }
 
 /* --- Whether a rewind is possible --- */
 
-/*
- * pg_rewind does not check that the primary has kept its WAL since the fork.
- * The rewound server needs that WAL to start.
- */
+enum { XLOG_CHECKPOINT = 0x10, XLOG_PARAMETERS = 0x60, HINTS_AT = 24 };
 
-static const char privileges_sql[] =
-	"SELECT current_setting('data_checksums') = 'on'"
-	" OR current_setting('wal_log_hints') = 'on'," VOUCH_PG_MAY_REWIND(
+static const char source_sql[] =
+	"SELECT current_setting('data_checksums'),"
+	" current_setting('full_page_writes') = 'on'," VOUCH_PG_MAY_REWIND(
 		"current_user");
 
 /* Finds the primary's segment of a later timeline that contains the fork. A
@@ -317,57 +340,142 @@ static const char privileges_sql[] =
 	" f(name) WHERE length(name) = 24 AND substr(name, 1, 8) > '%08X' AND" \
 	" substr(name, 9) = substr(pg_walfile_name('%s'::pg_lsn + 1), 9))"
 
-static enum vouch_answer privileges_query(const struct vouch_config *config,
-					  PGconn *connection,
-					  struct vouch_deadline deadline,
-					  struct vouch_error *why)
+static enum vouch_error_code
+source_check(const struct vouch_files *files,
+	     const struct vouch_pg_control *control, PGconn *connection)
 {
-	enum vouch_answer hints = VOUCH_UNKNOWN, allowed = VOUCH_UNKNOWN;
 	VOUCH_PG_RESULT(result);
+	char checksums[32];
 
-	if (vouch__pg_select(connection, privileges_sql, deadline, &result,
-			     why) == VOUCH_OK) {
-		hints = vouch__pg_value_answer(result, 0, 0);
-		allowed = vouch__pg_value_answer(result, 0, 1);
-	}
-	if (hints == VOUCH_YES && allowed == VOUCH_YES)
-		return VOUCH_YES;
-	if (hints == VOUCH_NO)
-		(void)vouch__error_set(
-			why, VOUCH_E_STATE,
-			"neither data checksums nor wal_log_hints are enabled");
-	else if (allowed == VOUCH_NO)
-		(void)vouch__error_set(why, VOUCH_E_STATE,
-				       "role %s lacks the privileges to read "
-				       "the primary's files (see vouch(8))",
-				       config->repl_user);
-	return VOUCH_NO;
+	VOUCH_TRY(vouch__pg_select(connection, source_sql, files->deadline,
+				   &result, files->error));
+	if (!vouch__pg_value_text(result, 0, 0, checksums, sizeof(checksums)) ||
+	    control->data_checksums > 1 ||
+	    strcmp(checksums, control->data_checksums ? "on" : "off") != 0)
+		return vouch__error_set(files->error, VOUCH_E_STATE,
+					CHECKSUMS_DIFFER);
+	if (vouch__pg_value_answer(result, 0, 1) != VOUCH_YES)
+		return vouch__error_set(
+			files->error, VOUCH_E_STATE,
+			"full_page_writes is off on the primary");
+	if (vouch__pg_value_answer(result, 0, 2) != VOUCH_YES)
+		return vouch__error_set(files->error, VOUCH_E_STATE,
+					"role %s lacks the privileges to read "
+					"the primary's files (see vouch(8))",
+					files->config->repl_user);
+	return VOUCH_OK;
 }
 
-/* --- The WAL since the fork --- */
-
-static enum vouch_answer log_ask(const struct vouch_config *config,
-				 PGconn *connection, uint32_t fork_timeline,
-				 uint64_t fork_lsn,
-				 struct vouch_deadline deadline,
-				 struct vouch_error *why)
+/* pg_rewind does not check that the primary has kept its WAL since the fork.
+ * The rewound server needs that WAL to start. */
+static enum vouch_error_code source_wal_check(const struct vouch_files *files,
+					      PGconn *connection,
+					      uint32_t fork_timeline,
+					      uint64_t fork_lsn)
 {
 	char lsn[24], sql[sizeof(KEPT_SQL) + 32];
 	enum vouch_answer kept;
 
 	VOUCH_PRINT(lsn, "%X/%X", VOUCH_LSN(fork_lsn));
-	if (VOUCH_BUILD(sql, why, KEPT_SQL, fork_timeline, lsn) != VOUCH_OK)
-		return VOUCH_NO;
-	kept = vouch__pg_select_answer(connection, sql, deadline, why);
-	if (kept == VOUCH_YES ||
-	    (kept == VOUCH_NO && archive_ask(config, deadline)))
-		return VOUCH_YES;
-	if (kept == VOUCH_NO)
-		(void)vouch__error_set(why, VOUCH_E_STATE,
-				       "the primary no longer has the WAL "
-				       "since %s, where the timelines diverged",
-				       lsn);
-	return VOUCH_NO;
+	VOUCH_TRY(VOUCH_BUILD(sql, files->error, KEPT_SQL, fork_timeline, lsn));
+	kept = vouch__pg_select_answer(connection, sql, files->deadline,
+				       files->error);
+	if (kept == VOUCH_UNKNOWN)
+		return VOUCH_E_ENGINE;
+	if (kept == VOUCH_YES || archive_ask(files->config, files->deadline))
+		return VOUCH_OK;
+	return vouch__error_set(files->error, VOUCH_E_STATE,
+				"the primary no longer has the WAL "
+				"since %s, where the timelines diverged",
+				lsn);
+}
+
+struct hints {
+	int are_logged; /* as far as is known */
+	int has_ended; /* a transaction, under a setting that no record shows */
+	int is_recorded;
+};
+
+/* A record of changed parameters has the new wal_log_hints, but not the old
+ * one. Only a transaction that ends after the fork can cause a wrong hint. */
+static enum vouch_error_code hints_visit(void *data,
+					 const struct vouch_pg_record *record,
+					 const struct vouch_pg_decoded *decoded,
+					 struct vouch_error *error)
+{
+	struct hints *hints = data;
+
+	(void)error;
+	if (record->manager == VOUCH_PG_RMGR_TRANSACTION && !hints->is_recorded)
+		hints->has_ended = 1;
+	if (record->manager != VOUCH_PG_RMGR_XLOG ||
+	    record->info != XLOG_PARAMETERS)
+		return VOUCH_OK;
+	hints->is_recorded = 1;
+	if (hints->has_ended ||
+	    !vouch__pg_number_at(decoded->main, HINTS_AT, 1))
+		hints->are_logged = 0;
+	return VOUCH_OK;
+}
+
+/* pg_rewind reads this node's WAL from the last checkpoint before the fork. */
+static enum vouch_error_code
+target_wal_read(const struct vouch_files *files,
+		const struct vouch_pg_control *control, uint64_t fork_lsn,
+		struct hints *hints)
+{
+	struct vouch_error *error = files->error;
+	struct vouch_directory directory;
+	struct vouch_pg_record record;
+	VOUCH_PG_WAL(wal);
+
+	VOUCH_TRY(
+		vouch__pg_directory_observe(files->config, &directory, error));
+	VOUCH_TRY(vouch__pg_wal_open(files->config, control, directory.timeline,
+				     &wal, error));
+	VOUCH_TRY(vouch__pg_wal_before(&wal, fork_lsn, &record, error));
+	VOUCH_TRY(vouch__pg_decode_each(&wal, record.end, directory.log_end,
+					hints_visit, hints, error));
+	/* The end of the WAL was found by reading on from that checkpoint. */
+	if (control->checkpoint < fork_lsn)
+		return VOUCH_OK;
+	while (record.manager != VOUCH_PG_RMGR_XLOG ||
+	       record.info > XLOG_CHECKPOINT)
+		VOUCH_TRY(vouch__pg_wal_record(&wal, record.previous, 0,
+					       &record, error));
+	return VOUCH_OK;
+}
+
+/* pg_rewind finds a changed page only in this node's WAL, so hint bits must
+ * have been logged ever since the fork. A standby sets them by its own
+ * wal_log_hints, and its pg_control has that of its primary. */
+static enum vouch_error_code
+target_check(const struct vouch_files *files,
+	     const struct vouch_pg_control *control, uint64_t fork_lsn)
+{
+	struct hints hints = { .are_logged = control->logs_hints };
+	char setting[VOUCH_PATH_SIZE];
+
+	if (control->backup_start != 0 ||
+	    !vouch__pg_file_is_missing(files->config, "backup_label"))
+		return vouch__error_set(
+			files->error, VOUCH_E_STATE,
+			"this node has not finished the recovery of a backup");
+	if (target_wal_read(files, control, fork_lsn, &hints) != VOUCH_OK)
+		return vouch__error_prefix(files->error,
+					   "could not read this node's WAL "
+					   "since the last common checkpoint");
+	if (control->data_checksums != 0 ||
+	    (hints.are_logged &&
+	     vouch__pg_configured_ask(files->config, "wal_log_hints",
+				      files->deadline, setting,
+				      NULL) == VOUCH_OK &&
+	     strcmp(setting, "on") == 0))
+		return VOUCH_OK;
+	return vouch__error_set(
+		files->error, VOUCH_E_STATE,
+		"neither data checksums nor wal_log_hints were enabled on this "
+		"node ever since the divergence");
 }
 
 enum vouch_answer vouch__pg_rewind_possible(const struct vouch_config *config,
@@ -377,18 +485,19 @@ enum vouch_answer vouch__pg_rewind_possible(const struct vouch_config *config,
 					    struct vouch_deadline deadline,
 					    struct vouch_error *why)
 {
-	enum vouch_answer answer;
-	PGconn *connection;
+	const struct vouch_files files = { config, deadline, why };
+	struct vouch_pg_control control;
+	VOUCH_PG_CONNECTION(connection);
 
-	if (vouch__pg_connect_member(config, member, deadline, &connection,
-				     why) != VOUCH_OK)
+	if (vouch__pg_control_read(config, &control, why) != VOUCH_OK ||
+	    vouch__pg_connect_member(config, member, deadline, &connection,
+				     why) != VOUCH_OK ||
+	    source_check(&files, &control, connection) != VOUCH_OK ||
+	    source_wal_check(&files, connection, fork_timeline, fork_lsn) !=
+		    VOUCH_OK ||
+	    vouch__pg_places_are_here(config, member, deadline, why) !=
+		    VOUCH_YES)
 		return VOUCH_NO;
-	answer = privileges_query(config, connection, deadline, why);
-	if (answer == VOUCH_YES)
-		answer = log_ask(config, connection, fork_timeline, fork_lsn,
-				 deadline, why);
-	PQfinish(connection);
-	return answer == VOUCH_YES ? vouch__pg_places_are_here(config, member,
-							       deadline, why)
-				   : answer;
+	return target_check(&files, &control, fork_lsn) == VOUCH_OK ? VOUCH_YES
+								    : VOUCH_NO;
 }

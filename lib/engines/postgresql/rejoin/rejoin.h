@@ -116,12 +116,12 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_copy_draft(const struct vouch_files *files,
 		     const struct vouch_pg_clone *clone,
 		     struct vouch_pg_places *places);
-/* Does so with clone_command. That writes each tablespace to its location, so
- * tablespaces need `in_place`. */
+/* Does so with clone_command. The replay creates a new tablespace in its
+ * location, so tablespaces need `in_place`. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_restore_draft(const struct vouch_files *files,
 			const struct vouch_pg_clone *clone,
-			const struct vouch_pg_places *places);
+			struct vouch_pg_places *places);
 
 /* Writes the name that a copy to `path` has until it is complete. */
 enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
