@@ -422,10 +422,17 @@ struct vouch_engine {
 	enum vouch_server_refusal (*refusal_observe)(
 		const struct vouch_config *, const struct vouch_member *,
 		struct vouch_deadline);
+	/* Does a replayed lock block the queries of this node's standby? This
+	 * check and the next one may be NULL. */
+	int (*lock_check)(const struct vouch_config *, struct vouch_deadline);
+	/* Does the member's server still behave like such a standby? */
+	int (*seems_locked)(const struct vouch_config *,
+			    const struct vouch_member *, struct vouch_deadline);
 
 	/* --- the local server's processes, without a query ---------------- */
 
-	int (*is_starting)(const struct vouch_config *);
+	/* The server is starting, or the last check has found it locked. */
+	int (*rejects_queries)(const struct vouch_config *);
 	enum vouch_answer (*has_crashed)(const struct vouch_config *);
 	int (*is_halted)(const struct vouch_config *,
 			 char why[VOUCH_TEXT_SIZE]);

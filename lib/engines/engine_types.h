@@ -279,6 +279,7 @@ struct vouch_pg_unopened {
 	pid_t postmaster;
 	uint64_t started; /* in microseconds since 1970, to the second */
 	int is_receiving;
+	int is_locked; /* the standby has opened, but a lock blocks queries */
 	struct vouch_probe probe;
 	struct vouch_log_record records;
 };

@@ -386,7 +386,9 @@ void vouch__collect_answers(struct vouch_collection *collection,
 	ask_again(collection, ROUND_SELF);
 	vouch__collect_reports(collection, attributes, of_positions);
 	/* A standby that rejects queries shows no statistics. */
-	if (collection->awaits_hot_standby &&
+	if ((collection->awaits_hot_standby ||
+	     collection->context->engine->rejects_queries(
+		     collection->config)) &&
 	    vouch__state_is_there(collection->config, VOUCH_FILE_CHECKSUMS) !=
 		    VOUCH_NO)
 		evidence->nodes[evidence->request.candidate]

@@ -60,7 +60,7 @@ static int is_held(const struct vouch_context *context,
 	       (own->replayed_lsn < own->received_lsn ||
 		own->log_exhausted != VOUCH_YES ||
 		own->replay_paused != VOUCH_NO ||
-		engine->is_starting(context->config)) &&
+		engine->rejects_queries(context->config)) &&
 	       engine->held_observe(context->config, deadline, files);
 }
 

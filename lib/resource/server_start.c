@@ -188,7 +188,7 @@ static enum vouch_error_code start_server(struct vouch_context *context,
 					    agent_share(agent, 3, 4), error);
 	}
 	/* A monitor completes the start when the standby has opened. */
-	if (code == VOUCH_OK && agent->engine->is_starting(&agent->config))
+	if (code == VOUCH_OK && agent->engine->rejects_queries(&agent->config))
 		return vouch__state_note_since(&agent->config,
 					       VOUCH_FILE_AWAITED, error);
 	return code == VOUCH_E_TIMEOUT ? replay_leave(agent, error) : code;

@@ -8,10 +8,15 @@
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
+enum { LOCK_MS = 1500 };
+
 int vouch__report_may_be_due(const struct vouch_config *config)
 {
-	return vouch__engine_of(config)->is_starting(config) ||
-	       vouch__engine_of(config)->is_reported(config);
+	const struct vouch_engine *engine = vouch__engine_of(config);
+
+	return (engine->lock_check &&
+		engine->lock_check(config, vouch__deadline_in(LOCK_MS))) ||
+	       engine->rejects_queries(config) || engine->is_reported(config);
 }
 
 enum vouch_error_code vouch__report_withdraw(struct vouch_context *context,

@@ -20,7 +20,7 @@
 	.wal_checksum = vouch__pg_wal_checksum,                                \
 	.refusal_observe = vouch__pg_refusal_observe,                          \
 	.is_reported = vouch__pg_is_reported,                                  \
-	.is_starting = vouch__pg_is_starting,                                  \
+	.rejects_queries = vouch__pg_rejects_queries,                          \
 	.is_configured = vouch__pg_is_configured
 
 #endif

@@ -19,6 +19,7 @@ static VOUCH_TABLE(shape, vouch_file_report,
 	FIELD(parent, U32),	  FIELD(history_crc, U32),
 	FIELD(switch_lsn, WIDE),  FIELD(wal_from, WIDE),
 	FIELD(wal_crc, U32),	  FIELD(epoch_incarnation, NAME),
+	VOUCH_OPTIONAL(vouch_file_report, locked, "locked", U32),
 );
 
 /* Reads the history of `timeline`, as far as it precedes the report's parent
@@ -65,6 +66,7 @@ static enum vouch_error_code text_make(const struct vouch_config *config,
 
 	VOUCH_TRY(vouch__engine_of(config)->unopened_observe(config, deadline,
 							     server, error));
+	report.locked = (uint32_t)server->is_locked;
 	report.system_id = own->system_id;
 	report.epoch = own->epoch;
 	report.end_lsn = own->received_lsn;
@@ -175,6 +177,7 @@ int vouch__file_report_probe(const struct vouch_config *config,
 			     struct vouch_probe *probe)
 {
 	VOUCH_LOCAL(struct vouch_probe, made);
+	const struct vouch_engine *engine = vouch__engine_of(config);
 	uint32_t crc;
 
 	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
@@ -182,8 +185,11 @@ int vouch__file_report_probe(const struct vouch_config *config,
 	    history_read(config, timeline, report, made, &crc, VOUCH_IGNORED) !=
 		    VOUCH_OK ||
 	    crc != report->history_crc ||
-	    vouch__engine_of(config)->refusal_observe(
-		    config, member, deadline) != VOUCH_REFUSAL_STARTING)
+	    !(report->locked
+		      ? engine->seems_locked &&
+				engine->seems_locked(config, member, deadline)
+		      : engine->refusal_observe(config, member, deadline) ==
+				VOUCH_REFUSAL_STARTING))
 		return 0;
 	made->condition = VOUCH_PRESENT;
 	made->in_recovery = made->log_exhausted = VOUCH_YES;

@@ -24,6 +24,8 @@ struct vouch_file_report {
 	/* The checksum of the WAL from `wal_from` to its end. */
 	uint64_t wal_from;
 	uint32_t wal_crc;
+	uint32_t
+		locked; /* the standby blocks logins, and may not reject them */
 };
 
 /* Stores a new report of this node's standby. */

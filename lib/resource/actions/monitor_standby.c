@@ -97,7 +97,7 @@ void step_starved_restart(struct agent_run *run)
 static void checksums_note(const struct agent *agent,
 			   const struct vouch_probe *own)
 {
-	if (!agent->engine->is_starting(&agent->config))
+	if (!agent->engine->rejects_queries(&agent->config))
 		AGENT_WARN((own->checksums_clean == VOUCH_NO
 				    ? vouch__state_note_since
 				    : vouch__state_forget)(

@@ -273,9 +273,10 @@ static enum vouch_answer runs(const struct vouch_config *config)
 	return PG_ANSWER(pg_enter("engine.runs", config)->run.id);
 }
 
-static int is_starting(const struct vouch_config *config)
+static int rejects_queries(const struct vouch_config *config)
 {
-	const struct pg_server *server = pg_enter("engine.is_starting", config);
+	const struct pg_server *server =
+		pg_enter("engine.rejects_queries", config);
 
 	return server->run.phase == PG_STARTING && !server->run.stop_at;
 }
@@ -378,7 +379,7 @@ void pg_local_entries(struct vouch_engine *engine)
 	engine->commits_observe = commits_observe;
 	engine->link_observe = link_observe;
 	engine->runs = runs;
-	engine->is_starting = is_starting;
+	engine->rejects_queries = rejects_queries;
 	engine->has_crashed = has_crashed;
 	engine->is_halted = is_halted;
 	engine->end_watch = end_watch;

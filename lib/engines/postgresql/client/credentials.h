@@ -37,6 +37,7 @@ VOUCH_PG_IMPLEMENTS(access_check) vouch__pg_access_check;
 
 /* Finds out why that member's running server refuses a connection. */
 VOUCH_PG_IMPLEMENTS(refusal_observe) vouch__pg_refusal_observe;
+VOUCH_PG_IMPLEMENTS(seems_locked) vouch__pg_seems_locked;
 
 VOUCH_PG_IMPLEMENTS(listens) vouch__pg_listens;
 

@@ -6,6 +6,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
+#include "engines/postgresql/unopened/unopened.h"
 
 /* Nothing that a role or a database has set, and nothing in a schema that
  * somebody put in the path, may change what a statement here means, or end it.
@@ -39,6 +40,7 @@ struct pairs {
 	const char *keys[PAIRS_MAX];
 	const char *values[PAIRS_MAX];
 	int count;
+	const struct vouch_config *own; /* for a local login of the superuser */
 };
 
 static void pair_add(struct pairs *pairs, const char *key, const char *value)
@@ -83,21 +85,61 @@ static int is_on_its_way(const PGconn *connection)
 	return status == CONNECTION_NEEDED || status == CONNECTION_STARTED;
 }
 
-static enum vouch_error_code connect_poll(PGconn *connection,
-					  const struct vouch_pg_patience *patience,
-					  struct vouch_pg_refusal *refusal,
-					  struct vouch_error *error)
+static enum vouch_error_code lock_report(struct vouch_pg_refusal *refusal,
+					 struct vouch_error *error)
+{
+	strcpy(refusal->state, "55P03");
+	return vouch__error_set(error, VOUCH_E_ENGINE,
+				"a " VOUCH_LOCK_TIMEOUT " ended the login");
+}
+
+/* Applies lock_timeout to a login on a standby, which may never replay the end
+ * of the lock. On a primary the login waits until the deadline. */
+static enum vouch_error_code own_login_wait(const struct vouch_config *config,
+					    PGconn *connection, uint64_t began,
+					    struct vouch_deadline deadline,
+					    struct vouch_pg_refusal *refusal,
+					    struct vouch_error *error)
+{
+	enum { LOCK_MS = 500 };
+
+	while (vouch__pg_socket_wait(connection, POLLIN,
+				     vouch__deadline_within(deadline, LOCK_MS),
+				     VOUCH_IGNORED) == VOUCH_E_TIMEOUT) {
+		const int is_late = vouch__deadline_left_ms(deadline) == 0;
+		const int is_standby = vouch__pg_is_hot_standby(config);
+		const uint64_t waited = vouch__clock_steady_ms() - began;
+
+		if ((is_standby || is_late) && waited > 0 &&
+		    vouch__pg_blocked_logins_end(config, waited) &&
+		    is_standby && waited >= LOCK_MS)
+			return lock_report(refusal, error);
+		if (is_late)
+			break;
+	}
+	return VOUCH_OK;
+}
+
+static enum vouch_error_code
+connect_poll(PGconn *connection, const struct vouch_config *own, uint64_t began,
+	     const struct vouch_pg_patience *patience,
+	     struct vouch_pg_refusal *refusal, struct vouch_error *error)
 {
 	PostgresPollingStatusType wants = PGRES_POLLING_WRITING;
 
 	for (;;) {
-		enum vouch_error_code code = vouch__pg_socket_wait(
+		enum vouch_error_code code;
+
+		if (own && wants == PGRES_POLLING_READING)
+			VOUCH_TRY(own_login_wait(own, connection, began,
+						 patience->answered, refusal,
+						 error));
+		code = vouch__pg_socket_wait(
 			connection,
 			wants == PGRES_POLLING_READING ? POLLIN : POLLOUT,
 			is_on_its_way(connection) ? patience->taken
 						  : patience->answered,
 			error);
-
 		if (code == VOUCH_E_TIMEOUT && is_on_its_way(connection) &&
 		    is_there_by_now(connection))
 			code = VOUCH_OK;
@@ -118,6 +160,7 @@ static enum vouch_error_code connect_to(const struct pairs *pairs,
 					struct vouch_pg_refusal *refusal,
 					struct vouch_error *error)
 {
+	const uint64_t began = vouch__clock_steady_ms();
 	enum vouch_error_code code;
 
 	*connection = NULL;
@@ -130,7 +173,8 @@ static enum vouch_error_code connect_to(const struct pairs *pairs,
 	code = PQstatus(*connection) == CONNECTION_BAD
 		       ? vouch__pg_failure_read(*connection, refusal->state,
 						error)
-		       : connect_poll(*connection, patience, refusal, error);
+		       : connect_poll(*connection, pairs->own, began, patience,
+				      refusal, error);
 	if (code == VOUCH_OK && PQsetnonblocking(*connection, 1) != 0)
 		code = vouch__pg_failure_read(*connection, refusal->state,
 					      error);
@@ -204,7 +248,7 @@ connect_local(const struct vouch_config *config, const char *database,
 	const struct vouch_pg_patience patience = { deadline, deadline };
 	const struct vouch_deadline soon =
 		vouch__deadline_within(deadline, FULL_MS);
-	struct pairs pairs = { .count = 0 };
+	struct pairs pairs = { .own = role ? NULL : config };
 	struct vouch_pg_refusal refusal;
 	enum vouch_error_code code;
 	char port[8];
@@ -230,6 +274,15 @@ connect_local(const struct vouch_config *config, const char *database,
 	do {
 		code = connect_to(&pairs, &patience, connection, &refusal,
 				  error);
+		/* A concurrent action may take this login for its own. */
+		if (strcmp(refusal.state, "57P01") == 0)
+			code = connect_to(&pairs, &patience, connection,
+					  &refusal, error);
+		/* The clients' blocked logins have taken all connections. */
+		if (is_full(refusal.state) &&
+		    vouch__pg_is_hot_standby(config) &&
+		    vouch__pg_blocked_logins_end(config, 0))
+			code = lock_report(&refusal, error);
 		if (is_full(refusal.state) && !role &&
 		    sender_connect(config, pairs, &patience, connection) ==
 			    VOUCH_OK)
@@ -489,4 +542,32 @@ enum vouch_server_refusal vouch__pg_refusal_observe(const struct vouch_config *c
 		return VOUCH_REFUSAL_STARTING;
 	return vouch__starts_with(refusal.state, "57") ? VOUCH_REFUSAL_NONE
 						       : VOUCH_REFUSAL_ENTRY;
+}
+
+/* A physical replication login needs no catalog but those of the roles, and
+ * shows whether the server is still a standby. A lock on those catalogs leaves
+ * only a server that accepts the connection, and admits nobody. */
+int vouch__pg_seems_locked(const struct vouch_config *config,
+			   const struct vouch_member *member,
+			   struct vouch_deadline deadline)
+{
+	enum { LOGIN_MS = 1000 };
+	const struct vouch_pg_patience patience = {
+		deadline, vouch__deadline_within(deadline, LOGIN_MS)
+	};
+	struct vouch_member physical = *member;
+	struct vouch_pg_refusal refusal;
+	VOUCH_PG_CONNECTION(connection);
+	enum vouch_error_code code;
+	const char *standby;
+
+	physical.locked_run = 1;
+	code = member_connect("true", config, &physical, &patience, &connection,
+			      &refusal, VOUCH_IGNORED);
+	if (code != VOUCH_OK)
+		return (code == VOUCH_E_TIMEOUT && refusal.was_accepted) ||
+		       is_full(refusal.state) ||
+		       strcmp(refusal.state, "55P03") == 0;
+	standby = PQparameterStatus(connection, "in_hot_standby");
+	return standby && strcmp(standby, "on") == 0;
 }

@@ -570,25 +570,19 @@ static enum vouch_error_code silence_read(const struct vouch_config *config,
 	return ending_inspect(config, local, error);
 }
 
-static enum vouch_error_code observe(const struct vouch_config *config,
-				     int with_health,
-				     struct vouch_deadline deadline,
-				     struct vouch_local *local,
-				     struct vouch_error *error)
+static enum vouch_error_code
+server_query(const struct vouch_config *config, int with_health,
+	     struct vouch_deadline deadline, struct vouch_local *local,
+	     int *has_connected, char refused_with[VOUCH_PG_STATE_SIZE],
+	     struct vouch_error *error)
 {
-	char refused_with[VOUCH_PG_STATE_SIZE];
 	PGconn *connection;
 	PGresult *result;
 	enum vouch_error_code code;
 
-	memset(local, 0, sizeof(*local));
-	code = vouch__pg_ask_local(config, deadline, &connection, refused_with,
-				   error);
-	if (code != VOUCH_OK &&
-	    vouch__pg_local_from_files(config, deadline, local))
-		return VOUCH_OK;
-	if (code != VOUCH_OK)
-		return silence_read(config, refused_with, local, code, error);
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection,
+				      refused_with, error));
+	*has_connected = 1;
 	code = ask(config, connection, with_health, deadline, &result,
 		   refused_with, error);
 	if (code == VOUCH_OK)
@@ -611,9 +605,34 @@ static enum vouch_error_code observe(const struct vouch_config *config,
 					  local->position);
 	else
 		memset(local, 0, sizeof(*local));
-	return code != VOUCH_OK && refused_with[0] != '\0'
-		       ? silence_read(config, refused_with, local, code, error)
-		       : code;
+	return code;
+}
+
+static enum vouch_error_code observe(const struct vouch_config *config,
+				     int with_health,
+				     struct vouch_deadline deadline,
+				     struct vouch_local *local,
+				     struct vouch_error *error)
+{
+	char refused_with[VOUCH_PG_STATE_SIZE] = "";
+	enum vouch_error_code code;
+	int has_connected = 0;
+
+	memset(local, 0, sizeof(*local));
+	if (vouch__pg_is_locked(config) &&
+	    vouch__pg_lock_check(config, deadline) &&
+	    vouch__pg_local_from_files(config, deadline, local))
+		return VOUCH_OK;
+	code = server_query(config, with_health, deadline, local,
+			    &has_connected, refused_with, error);
+	if (code == VOUCH_OK || (has_connected && refused_with[0] == '\0'))
+		return code;
+	if ((strcmp(refused_with, "55P03") == 0
+		     ? vouch__pg_lock_note(config)
+		     : vouch__pg_is_starting(config)) &&
+	    vouch__pg_local_from_files(config, deadline, local))
+		return VOUCH_OK;
+	return silence_read(config, refused_with, local, code, error);
 }
 
 enum vouch_error_code vouch__pg_local_observe(const struct vouch_config *config,

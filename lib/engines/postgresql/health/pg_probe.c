@@ -284,7 +284,7 @@ enum vouch_error_code vouch__pg_timelines_read(const struct vouch_config *config
 	VOUCH_PG_POOLED(connection, config, member);
 
 	if (member == NULL || (strcmp(member->name, config->node) == 0 &&
-			       vouch__pg_is_starting(config)))
+			       vouch__pg_rejects_queries(config)))
 		return vouch__pg_history_read(config, timeline, history, error);
 	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
 	VOUCH_TRY(vouch__pg_ask_member(config, member, deadline, &connection,
@@ -365,11 +365,11 @@ static enum vouch_error_code locked_ask(const struct vouch_member *member,
 	return history_ask(member, connection, deadline, probe, error);
 }
 
-enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
-				      const struct vouch_member *member,
-				      struct vouch_deadline deadline,
-				      struct vouch_probe *probe,
-				      struct vouch_error *error)
+static enum vouch_error_code server_probe(const struct vouch_config *config,
+					  const struct vouch_member *member,
+					  struct vouch_deadline deadline,
+					  struct vouch_probe *probe,
+					  struct vouch_error *error)
 {
 	VOUCH_PG_POOLED(connection, config, member);
 	enum vouch_error_code code;
@@ -391,6 +391,25 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 	/* Half an answer is none, but for what kind of none it is. */
 	*probe = (struct vouch_probe){ .condition = probe->condition };
 	return code;
+}
+
+enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
+				      const struct vouch_member *member,
+				      struct vouch_deadline deadline,
+				      struct vouch_probe *probe,
+				      struct vouch_error *error)
+{
+	const enum vouch_error_code code =
+		server_probe(config, member, deadline, probe, error);
+
+	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
+	return code != VOUCH_OK && probe->condition == VOUCH_ABSENT &&
+			       strcmp(member->name, config->node) == 0 &&
+			       vouch__deadline_left_ms(deadline) > 0 &&
+			       vouch__pg_lock_check(config, deadline) &&
+			       vouch__pg_unopened_probe(config, deadline, probe)
+		       ? VOUCH_OK
+		       : code;
 }
 
 /* An overloaded primary must not make all its standbys fail their checks. Its last

@@ -122,21 +122,31 @@ enum vouch_error_code vouch__pg_claim(const struct vouch_config *config,
 	struct vouch_deadline soon = vouch__deadline_within(deadline, CLAIM_MS);
 	PGconn *connection;
 	enum vouch_error_code code;
+	int is_locked;
 
 	*claim = NULL;
 	VOUCH_TRY(vouch__pg_report_check(config, error));
-	if (vouch__pg_is_unopened(config, deadline))
+	if (vouch__pg_is_starting(config) &&
+	    vouch__pg_is_unopened(config, deadline))
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__pg_connect_local(config, soon, &connection, NULL,
-					  error));
-	code = claim_take(connection, soon, tell, error);
+	is_locked = vouch__pg_lock_check(config, soon);
+	/* Without a cluster manager, a member that can query this standby must
+	 * see the claim. A lock that blocks the claim blocks that query too. */
+	if (is_locked && strcmp(config->manager, "none") != 0)
+		return VOUCH_OK;
+	code = vouch__pg_connect_local(config, soon, &connection, NULL, error);
 	if (code == VOUCH_OK)
+		code = claim_take(connection, soon, tell, error);
+	if (code == VOUCH_OK && !is_locked)
 		code = vouch__pg_replay_conflict_end(connection, deadline, tell, error);
 	if (code != VOUCH_OK)
 		PQfinish(connection);
 	else
 		*claim = claimant = connection;
-	return code;
+	return is_locked && code == VOUCH_E_ENGINE && error &&
+			       strstr(error->text, VOUCH_LOCK_TIMEOUT)
+		       ? VOUCH_OK
+		       : code;
 }
 
 PGconn *vouch__pg_claimant(void)

@@ -16,7 +16,7 @@
 #include "engines/postgresql/wal/reserve.h"
 #include "engines/postgresql/wal/wal.h"
 
-enum { PAUSE_MS = 5 };
+enum { PAUSE_MS = 5, GRACE_MS = 1000 };
 
 static enum vouch_error_code answer_ask(PGconn *connection, const char *sql,
 					struct vouch_deadline deadline,
@@ -264,24 +264,28 @@ static enum vouch_error_code signal_promote(const struct vouch_config *config,
 					    struct vouch_error *error)
 {
 	const off_t log_from = lseek(log, 0, SEEK_END);
+	const struct vouch_deadline grace = vouch__deadline_in(GRACE_MS);
 	struct vouch_pg_recovery recovery;
 
 	VOUCH_TRY(vouch__pg_recovery_find(config, &recovery, error));
 	VOUCH_TRY(vouch__pg_file_ensure(config, "promote", error));
 	(void)kill(recovery.postmaster, SIGUSR1);
 	while (vouch__pg_is_starting(config) ||
-	       vouch__pg_is_child(recovery.postmaster, recovery.startup))
+	       vouch__pg_is_child(recovery.postmaster, recovery.startup)) {
 		if (!vouch__wait(deadline, PAUSE_MS))
 			return vouch__error_set(error, VOUCH_E_TIMEOUT,
 						"PostgreSQL did not leave "
 						"recovery in time");
+		if (vouch__deadline_left_ms(grace) == 0)
+			vouch__pg_conflicts_end(&recovery);
+	}
 	return vouch__pg_status_read(config) == VOUCH_PG_STATUS_READY
 		       ? VOUCH_OK
 		       : ended_explain(config, log, log_from, error);
 }
 
-/* Promotes a standby that rejects queries. It has not started from a shutdown
- * checkpoint, so there are no unlogged tables to keep. */
+/* Promotes a standby that rejects queries. Only a query can show that its
+ * unlogged tables may be kept. */
 static enum vouch_error_code
 unopened_promote(const struct vouch_config *config, int log,
 		 uint32_t from_timeline, struct vouch_deadline deadline,
@@ -291,6 +295,7 @@ unopened_promote(const struct vouch_config *config, int log,
 	VOUCH_PG_POOLED(connection, config, NULL);
 	enum vouch_error_code code;
 
+	vouch__pg_unlogged_cancel(config);
 	vouch__pg_last_segment_keep(config, NULL, from_timeline, deadline);
 	vouch__pg_summarizer_bypass(config, NULL, deadline);
 	flag_restore(config);
@@ -363,7 +368,7 @@ enum vouch_error_code vouch__pg_promote(const struct vouch_config *config,
 	if (vouch__pg_is_configured(config, "archive_cleanup_command"))
 		(void)vouch__pg_commands_tell(vouch__pg_pid_written(config),
 					      VOUCH_PG_CLEANS_UP, SIGTERM);
-	return (vouch__pg_is_starting(config) ? unopened_promote : promote)(
+	return (vouch__pg_rejects_queries(config) ? unopened_promote : promote)(
 		config, log, from_timeline, deadline, timeline, start_lsn,
 		error);
 }

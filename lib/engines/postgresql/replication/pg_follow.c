@@ -240,7 +240,7 @@ static enum vouch_answer is_connected_as(const struct vouch_config *config,
 	VOUCH_PG_RESULT(result);
 
 	*unnamed = 0;
-	if (vouch__pg_is_starting(config)) {
+	if (vouch__pg_rejects_queries(config)) {
 		*unnamed = vouch__pg_follows(config, member->name) == VOUCH_YES;
 		return *unnamed ? VOUCH_UNKNOWN : VOUCH_NO;
 	}
@@ -379,14 +379,15 @@ static const char processes_sql[] =
 	"(SELECT a.pid FROM pg_catalog.pg_stat_get_activity(NULL) a "
 	"WHERE a.backend_type = 'startup')";
 
-/* The connection stays NULL if the standby does not accept any yet. */
+/* The connection stays NULL if the standby rejects queries. */
 static enum vouch_error_code own_connect(const struct vouch_config *config,
 					 struct vouch_deadline deadline,
 					 PGconn **own,
 					 struct vouch_error *error)
 {
 	*own = NULL;
-	return vouch__pg_is_starting(config)
+	return vouch__pg_is_starting(config) ||
+			       vouch__pg_lock_check(config, deadline)
 		       ? VOUCH_OK
 		       : vouch__pg_ask_local(config, deadline, own, NULL,
 					     error);

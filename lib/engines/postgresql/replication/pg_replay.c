@@ -258,7 +258,7 @@ int vouch__pg_held_observe(const struct vouch_config *config,
 	VOUCH_PG_POOLED(connection, config, NULL);
 	struct vouch_error error = { 0 };
 
-	if (vouch__pg_is_starting(config))
+	if (vouch__pg_rejects_queries(config))
 		return has_configured_delay(config) &&
 		       vouch__pg_unopened_observe(config, deadline, files,
 						  &error) == VOUCH_OK;
@@ -276,7 +276,7 @@ void vouch__pg_replay_release(const struct vouch_config *config,
 	VOUCH_PG_CONNECTION(connection);
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code =
-		vouch__pg_is_starting(config)
+		vouch__pg_rejects_queries(config)
 			? file_delay_end(config, deadline, &error)
 			: vouch__pg_connect_local(config, deadline, &connection,
 						  NULL, &error);

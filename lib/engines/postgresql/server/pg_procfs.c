@@ -306,27 +306,48 @@ vouch__pg_replay_observe(const struct vouch_config *config,
 
 enum { CONNECTS_MS = 3000 };
 
-/* A child that was just forked still has the postmaster's command line. If it
- * becomes a WAL receiver, it has yet to read the service file. */
-static void child_identify(long pid, const struct process *child,
+struct child {
+	pid_t pid;
+	uint64_t age_ms;
+	char text[512];
+	const char *title; /* behind cluster_name, without trailing blanks */
+};
+
+/* A child that was just forked still has the postmaster's command line, and so
+ * no title. If it becomes a WAL receiver, it has yet to read the service file.
+ */
+static int child_read(pid_t postmaster, long pid, struct child *child)
+{
+	struct process process;
+	char *at;
+
+	if (pid <= 0 || postmaster <= 0 || !process_read(pid, &process) ||
+	    process.parent != postmaster)
+		return 0;
+	child->pid = (pid_t)pid;
+	child->age_ms = age_ms(&process);
+	(void)vouch__short_of_process(child->pid, "cmdline", child->text,
+				      sizeof(child->text));
+	for (at = strchr(child->text, '\0'); at > child->text && at[-1] == ' ';)
+		*--at = '\0';
+	at = strstr(child->text, ": ");
+	if (at && strstr(at + 1, ": "))
+		at = strstr(at + 1, ": ");
+	child->title = at ? at + 2 : "";
+	return 1;
+}
+
+static void child_identify(const struct child *child,
 			   struct vouch_pg_recovery *recovery)
 {
-	char title[512];
-	const char *kind;
-
-	(void)vouch__short_of_process((pid_t)pid, "cmdline", title,
-				      sizeof(title));
-	kind = strstr(title, ": ");
-	if (kind && strstr(kind + 1, ": "))
-		kind = strstr(kind + 1, ": "); /* behind cluster_name */
-	if (kind && vouch__starts_with(kind, ": startup"))
-		recovery->startup = (pid_t)pid;
-	if (!kind || !vouch__starts_with(kind, ": walreceiver"))
+	if (vouch__starts_with(child->title, "startup"))
+		recovery->startup = child->pid;
+	if (!vouch__starts_with(child->title, "walreceiver"))
 		return;
-	recovery->receiver = (pid_t)pid;
-	recovery->has_long_streamed = age_ms(child) > CONNECTS_MS;
-	recovery->is_streaming =
-		recovery->has_long_streamed || strstr(kind, " streaming");
+	recovery->receiver = child->pid;
+	recovery->has_long_streamed = child->age_ms > CONNECTS_MS;
+	recovery->is_streaming = recovery->has_long_streamed ||
+				 strstr(child->title, " streaming");
 }
 
 enum vouch_error_code
@@ -335,23 +356,105 @@ vouch__pg_recovery_find(const struct vouch_config *config,
 			struct vouch_error *error)
 {
 	struct vouch_pg_processes processes;
-	struct process child;
+	struct child child;
 
 	memset(recovery, 0, sizeof(*recovery));
 	VOUCH_TRY(vouch__pg_processes_observe(config, &processes, error));
 	recovery->postmaster = processes.postmaster;
-	VOUCH_EACH_ENTRY (entry, "/proc") {
-		const long pid = strtol(entry->d_name, NULL, 10);
-
-		if (pid > 0 && processes.postmaster > 0 &&
-		    process_read(pid, &child) &&
-		    child.parent == processes.postmaster)
-			child_identify(pid, &child, recovery);
-	}
+	VOUCH_EACH_ENTRY (entry, "/proc")
+		if (child_read(processes.postmaster, atol(entry->d_name),
+			       &child))
+			child_identify(&child, recovery);
 	return recovery->startup > 0
 		       ? VOUCH_OK
 		       : vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					  "the server has no startup process");
+}
+
+/* With update_process_title=off a title ends with the client's address. Such a
+ * process may be idle, but one that waits for the disk or for a lightweight
+ * lock does not poll. */
+static enum vouch_answer login_is_blocked(const struct child *child)
+{
+	char place[64];
+
+	if (vouch__ends_with(child->title, " startup waiting") ||
+	    vouch__ends_with(child->title, " authentication waiting"))
+		return VOUCH_YES;
+	if (!vouch__ends_with(child->title, "]") &&
+	    !vouch__ends_with(child->title, ")"))
+		return VOUCH_NO;
+	(void)vouch__short_of_process(child->pid, "wchan", place,
+				      sizeof(place));
+	return strstr(place, "poll") ? VOUCH_UNKNOWN : VOUCH_NO;
+}
+
+/* The title of a WAL sender that streams has no database. */
+static int is_abandoned(const struct vouch_config *config,
+			const struct child *child, enum vouch_answer is_blocked)
+{
+	char start[3 * VOUCH_NAME_SIZE];
+	const char *sender = vouch__starts_with(child->title, "walsender ")
+				     ? strchr(child->title, ' ') + 1
+				     : NULL;
+
+	VOUCH_PRINT(start, "%s %s", config->repl_user,
+		    is_blocked == VOUCH_YES ? "" : config->database);
+	return child->age_ms > (uint64_t)config->probe_timeout_ms &&
+	       (sender || is_blocked == VOUCH_YES) &&
+	       vouch__starts_with(sender ? sender : child->title, start);
+}
+
+int vouch__pg_blocked_logins_end(const struct vouch_config *config,
+				 uint64_t waited_ms)
+{
+	enum { TICK_MS = 20, FORK_MS = 250 };
+	const pid_t postmaster = vouch__pg_postmaster_find(config);
+	const uint64_t began = vouch__clock_steady_ms() - waited_ms;
+	struct child child, own = { 0 };
+	char user[2 * VOUCH_NAME_SIZE];
+	int64_t nearest = INT64_MAX;
+	int has_waiter = 0;
+
+	VOUCH_PRINT(user, "%s ", config->system_user);
+	VOUCH_EACH_ENTRY (entry, "/proc") {
+		enum vouch_answer is_blocked;
+		int64_t later;
+
+		if (!child_read(postmaster, atol(entry->d_name), &child) ||
+		    (is_blocked = login_is_blocked(&child)) == VOUCH_NO)
+			continue;
+		has_waiter |= is_blocked == VOUCH_YES;
+		later = (int64_t)(vouch__clock_steady_ms() - began) -
+			(int64_t)child.age_ms;
+		if (is_abandoned(config, &child, is_blocked)) {
+			(void)kill(child.pid, SIGTERM);
+		} else if (vouch__starts_with(child.title, user) &&
+			   strstr(child.title, " [local]") &&
+			   later >= -TICK_MS && later < nearest &&
+			   (is_blocked == VOUCH_YES || later < FORK_MS)) {
+			nearest = later;
+			own = child;
+		}
+	}
+	return waited_ms == 0 ? has_waiter
+			      : own.pid > 0 && kill(own.pid, SIGTERM) == 0;
+}
+
+/* Without a query, the sessions that cause the conflict are not known. */
+void vouch__pg_conflicts_end(const struct vouch_pg_recovery *recovery)
+{
+	struct child child;
+
+	if (!child_read(recovery->postmaster, recovery->startup, &child) ||
+	    !vouch__ends_with(child.title, " waiting"))
+		return;
+	VOUCH_EACH_ENTRY (entry, "/proc")
+		if (child_read(recovery->postmaster, atol(entry->d_name),
+			       &child) &&
+		    strpbrk(child.title, "[(") &&
+		    !vouch__starts_with(child.title, "walsender "))
+			(void)kill(child.pid, SIGTERM);
 }
 
 /* Returns the letter of the state, and copies the counts of context switches.

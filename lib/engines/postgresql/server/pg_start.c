@@ -301,7 +301,9 @@ static enum vouch_error_code standby_wait(const struct vouch_config *config,
 						  error);
 		if (code != VOUCH_OK && code != VOUCH_E_ENGINE)
 			return code;
-		if (recovery == VOUCH_YES)
+		if (recovery == VOUCH_YES ||
+		    (code != VOUCH_OK &&
+		     vouch__pg_lock_check(config, deadline)))
 			return VOUCH_OK;
 		if (recovery == VOUCH_NO) {
 			/* This should never happen. A primary without a permit

@@ -153,6 +153,17 @@ vouch__pg_recovery_find(const struct vouch_config *config,
 			struct vouch_pg_recovery *recovery,
 			struct vouch_error *error);
 
+/* A login waits for a lock on a catalog before it applies its lock_timeout, and
+ * goes on waiting when its client has left. So this terminates the caller's
+ * local login, which began `waited_ms` ago, and the members' abandoned ones.
+ * Returns true if the caller's login was waiting for a lock. If `waited_ms` is
+ * 0, the caller has no login, and that of any client counts. */
+int vouch__pg_blocked_logins_end(const struct vouch_config *config,
+				 uint64_t waited_ms);
+
+/* Terminates the clients' sessions if they hold up the startup process. */
+void vouch__pg_conflicts_end(const struct vouch_pg_recovery *recovery);
+
 enum vouch_pg_activity {
 	VOUCH_PG_ACTIVE,
 	VOUCH_PG_ASLEEP,

@@ -10,10 +10,10 @@
 
 #include "common/crc32c.h"
 #include "engines/postgresql/unopened/catalogs.h"
+#include "engines/postgresql/unopened/unopened.h"
 
-#define FOLDER "base/pgsql_tmp"
 /* A release that changes the structures must change this name. */
-#define CACHE FOLDER "/pgsql_tmp.vouch-catalogs-1"
+#define CACHE VOUCH_PG_TEMPORARY "/pgsql_tmp.vouch-catalogs-1"
 
 enum { PARTS = 4, COUNT_MAX = 1 << 16 };
 
@@ -80,28 +80,39 @@ int vouch__pg_catalogs_load(const struct vouch_config *config, uint64_t run,
 	return is_intact;
 }
 
+mode_t vouch__pg_temporary_prepare(const struct vouch_config *config)
+{
+	char path[VOUCH_PATH_SIZE + sizeof(CACHE)];
+	struct stat pgdata;
+
+	/* The server could not use a directory of another user. */
+	if (stat(config->pgdata, &pgdata) != 0 || pgdata.st_uid != geteuid())
+		return 0;
+	VOUCH_PG_JOIN(path, config->pgdata, "/" VOUCH_PG_TEMPORARY);
+	if (mkdir(path, 0700) == 0)
+		(void)chmod(path, pgdata.st_mode & 0750);
+	return pgdata.st_mode & 0640;
+}
+
 void vouch__pg_catalogs_save(const struct vouch_config *config,
 			     const struct vouch_pg_catalogs *copy)
 {
 	char path[VOUCH_PATH_SIZE + sizeof(CACHE)], draft[sizeof(path) + 8];
 	struct vouch_pg_catalogs listed = *copy;
 	struct iovec parts[PARTS];
-	struct stat pgdata;
+	const mode_t mode = vouch__pg_temporary_prepare(config);
 	uint32_t checksum = 0;
 	const ssize_t size = parts_list(&listed, &checksum, parts);
 	VOUCH_OWNED_FD(fd) = -1;
 
-	/* The server could not use a directory of another user. */
-	if (stat(config->pgdata, &pgdata) != 0 || pgdata.st_uid != geteuid())
+	if (mode == 0)
 		return;
-	if (mkdir(VOUCH_PG_JOIN(path, config->pgdata, "/" FOLDER), 0700) == 0)
-		(void)chmod(path, pgdata.st_mode & 0750);
 	VOUCH_PG_JOIN(path, config->pgdata, "/" CACHE);
 	fd = mkostemp(VOUCH_PG_JOIN(draft, path, ".XXXXXX"), O_CLOEXEC);
 	if (fd < 0)
 		return;
 	checksum = checksum_of(parts);
-	if (fchmod(fd, pgdata.st_mode & 0640) != 0 ||
-	    writev(fd, parts, PARTS) != size || rename(draft, path) != 0)
+	if (fchmod(fd, mode) != 0 || writev(fd, parts, PARTS) != size ||
+	    rename(draft, path) != 0)
 		(void)unlink(draft);
 }

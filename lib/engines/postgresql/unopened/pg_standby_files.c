@@ -16,6 +16,11 @@ int vouch__pg_is_starting(const struct vouch_config *config)
 	return vouch__pg_status_read(config) == VOUCH_PG_STATUS_STARTING;
 }
 
+int vouch__pg_rejects_queries(const struct vouch_config *config)
+{
+	return vouch__pg_is_starting(config) || vouch__pg_is_locked(config);
+}
+
 static enum vouch_error_code replaying(struct vouch_error *error)
 {
 	return vouch__error_set(error, VOUCH_E_BUSY,
@@ -167,7 +172,8 @@ enum vouch_error_code vouch__pg_unopened_observe(
 	int is_asleep = 0, has_cache;
 
 	memset(it, 0, sizeof(*it));
-	if (!vouch__pg_is_starting(config))
+	it->is_locked = vouch__pg_is_locked(config);
+	if (!it->is_locked && !vouch__pg_is_starting(config))
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"the server is not starting");
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
@@ -193,7 +199,7 @@ enum vouch_error_code vouch__pg_unopened_observe(
 		       : replaying(error);
 	vouch__pg_catalogs_release(&copy);
 	if (code == VOUCH_OK &&
-	    (!vouch__pg_is_starting(config) ||
+	    (!vouch__pg_rejects_queries(config) ||
 	     !vouch__pg_is_child(recovery.postmaster, recovery.startup)))
 		return replaying(error);
 	if (code == VOUCH_OK)
@@ -224,7 +230,7 @@ enum vouch_error_code vouch__pg_files_observe(const struct vouch_config *config,
 static int observe(const struct vouch_config *config,
 		   struct vouch_deadline deadline, struct vouch_pg_unopened *it)
 {
-	return vouch__pg_is_starting(config) &&
+	return vouch__pg_rejects_queries(config) &&
 	       vouch__pg_unopened_observe(config, deadline, it,
 					  VOUCH_IGNORED) == VOUCH_OK;
 }
@@ -328,8 +334,12 @@ int vouch__pg_replay_advances(const struct vouch_config *config,
 	struct vouch_pg_recovery recovery;
 	enum vouch_pg_activity activity = VOUCH_PG_ACTIVE;
 
-	if (!vouch__pg_is_starting(config) ||
-	    vouch__pg_recovery_find(config, &recovery, why) != VOUCH_OK) {
+	if (vouch__pg_is_locked(config)) {
+		cause = "the server has replayed a lock on a system catalog, "
+			"and waits for that transaction to end";
+	} else if (!vouch__pg_is_starting(config) ||
+		   vouch__pg_recovery_find(config, &recovery, why) !=
+			   VOUCH_OK) {
 		cause = "the server is starting or shutting down";
 	} else if (vouch__pg_unopened_observe(config,
 					      vouch__deadline_in(STALLED_MS),
