@@ -22,6 +22,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/files/draft.h"
+#include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
@@ -565,6 +566,23 @@ static int try_branch(char **arguments)
 	return (int)code;
 }
 
+static int try_files(char **arguments)
+{
+	VOUCH_INVENTORY(all);
+	const enum vouch_error_code code =
+		vouch__pg_runs(&config) == VOUCH_YES
+			? vouch__inventory_take(&config,
+						vouch__deadline_in(20000), &all,
+						&error)
+			: vouch__inventory_take_files(&config, &all, &error);
+
+	(void)arguments;
+	VOUCH_EACH_ITEM (file, &all, VOUCH_ITEM_FILE)
+		if (strcmp(file->value, VOUCH_MISSING) != 0)
+			printf("%s|%s\n", file->name, file->detail);
+	return (int)code;
+}
+
 static const struct {
 	const char *name;
 	int arguments;
@@ -572,7 +590,7 @@ static const struct {
 } commands[] = {
 	{ "fitness", 0, try_fitness },	 { "branch", 1, try_branch },
 	{ "local", 0, try_local },	 { "probe", 1, try_probe },
-	{ "holder", 1, try_holder },
+	{ "holder", 1, try_holder },	 { "files", 0, try_files },
 	{ "records", 0, try_records },	 { "directory", 0, try_directory },
 	{ "tail", 2, try_tail },	 { "start", 1, try_start },
 	{ "same", 4, try_same },	 { "whole", 2, try_whole },

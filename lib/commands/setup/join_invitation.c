@@ -24,8 +24,10 @@
 
 /* Columns: the file, "", and what needs it. */
 static const char software[] =
-	"SELECT " PLACE("SHAREDIR") " || '/extension/' || extname || '.control',"
-	" '', 'extension ' || extname FROM pg_extension UNION"
+	"SELECT replace(place, '$system', " PLACE("SHAREDIR") ") || '/extension/' ||"
+	" extname || '.control', '', 'extension ' || extname FROM pg_extension,"
+	" string_to_table(coalesce(nullif(current_setting("
+	"  'extension_control_path', true), ''), '$system'), ':') place UNION"
 	" SELECT path || suffix, '', 'a C function' FROM (SELECT DISTINCT CASE"
 	"  WHEN probin ~ '^/' THEN probin ELSE " PLACE("PKGLIBDIR") " || '/' ||"
 	"  regexp_replace(probin, '^[$]libdir/', '') END FROM pg_proc"
@@ -58,7 +60,7 @@ enum join_class join_class_of(const struct vouch_item *file)
 		enum join_class class;
 	} classes[] = {
 		{ " config_file include include_if_exists hba_file ident_file "
-		  "@file pg_ctlcluster ALTER SYSTEM ",
+		  "hosts_file @file pg_ctlcluster ALTER SYSTEM ",
 		  JOIN_CONFIGURATION },
 		{ " ssl_ca_file ssl_crl_file ssl_dh_params_file sslrootcert ",
 		  JOIN_PUBLIC },

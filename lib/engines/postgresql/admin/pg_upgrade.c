@@ -236,7 +236,7 @@ static enum vouch_error_code draft_make(const struct vouch_upgrade_job *job,
 	/* The old cluster's configuration files take the place of initdb's. */
 	VOUCH_TRY(vouch__tree_remove_matching(
 		VOUCH_PG_JOB_FILES(job, error), draft,
-		"@(postgresql|pg_hba|pg_ident).conf"));
+		"@(postgresql|pg_hba|pg_ident|pg_hosts).conf"));
 	VOUCH_TRY(vouch__pg_upgrade_files_copy(job, job->from.pgdata, draft,
 					       draft, error));
 	VOUCH_TRY(vouch__pg_new_limits_write(job, config, error));

@@ -254,12 +254,12 @@ static const char settings_question[] =
 	" FROM (SELECT " NEXT("shared_buffers", "128MB") ") s(b))";
 
 /* The server checks the files itself, as its user and from its data
- * directory. */
+ * directory. With ssl_sni, hosts_file can name other files in their place. */
 static const char tls_question[] =
 	WITH_FILES "SELECT file FROM (VALUES ("
 	NEXT("ssl_cert_file", "server.crt") "), ("
 	NEXT("ssl_key_file", "server.key") ")) v(file)"
-	" WHERE CASE WHEN " IS_ON("ssl")
+	" WHERE CASE WHEN " IS_ON("ssl") " AND NOT " IS_ON("ssl_sni")
 	" THEN (pg_stat_file(file, true)).size IS NULL END";
 
 /* A rule that only cannot match has an error too, and keeps its type. */

@@ -93,6 +93,8 @@ static const char question[] =
 	" UNION SELECT 'read', setting FROM pg_show_all_settings()"
 	"  WHERE name IN ('ssl_cert_file', 'ssl_key_file', 'ssl_ca_file')"
 	"  AND setting <> '' AND current_setting('ssl')::bool"
+	" UNION SELECT 'read', current_setting('hosts_file', true)"
+	"  WHERE current_setting('ssl_sni', true) = 'on'"
 	" UNION SELECT 'key', current_setting('ssl_key_file')"
 	"  WHERE current_setting('ssl')::bool"
 	" UNION SELECT 'write', current_setting('log_directory') ||"

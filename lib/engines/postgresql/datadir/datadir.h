@@ -183,9 +183,8 @@ int vouch__pg_lacks(const struct vouch_config *config,
 
 /* --- configuration files -------------------------------------------------- */
 
-/* Parses postgresql.conf, pg_hba.conf and pg_ident.conf with the files that
- * they include. A line with a syntax error is skipped: the server reports it.
- */
+/* Parses PostgreSQL's configuration files with the files that they include. A
+ * line with a syntax error is skipped: the server reports it. */
 
 struct vouch_conf_reader {
 	/* Called for each file and include_dir, whether it exists or not.
@@ -204,6 +203,9 @@ void vouch__conf_settings_read(struct vouch_conf_reader *reader,
 /* For pg_hba.conf and pg_ident.conf. An @file list is named by "@file". */
 void vouch__conf_rules_read(struct vouch_conf_reader *reader, const char *path,
 			    const char *named_by);
+/* For pg_hosts.conf. Each field that names a file or a command is reported as
+ * the setting that it replaces, such as ssl_cert_file. */
+void vouch__conf_hosts_read(struct vouch_conf_reader *reader, const char *path);
 
 /* Makes `name` absolute, and removes "." and "..", as PostgreSQL does. Returns
  * false if the result is too long. */

@@ -16,6 +16,8 @@ struct source {
 	char directory[PATH_MAX];
 	int depth;
 	int is_list; /* an @file, which has no directives */
+	int has_hosts;
+	size_t field; /* of the line that names the @file */
 };
 
 static void rule_read(const struct source *source, char *line);
@@ -188,7 +190,7 @@ static void setting_read(const struct source *source, char *line)
 }
 
 /* Returns the next token without its quotes, or NULL at the end of the line. */
-static char *token_next(char **rest, int *begins_quoted)
+static char *token_next(char **rest, int *begins_quoted, int *ends_field)
 {
 	char *token = *rest + strspn(*rest, BLANKS ","), *to = token, *at;
 	int is_quoted = 0;
@@ -205,6 +207,7 @@ static char *token_next(char **rest, int *begins_quoted)
 		else
 			is_quoted = !is_quoted;
 	}
+	*ends_field = *at != ',';
 	if (*at == '#')
 		*at = '\0';
 	*rest = at + (*at != '\0');
@@ -214,17 +217,31 @@ static char *token_next(char **rest, int *begins_quoted)
 
 static void rule_read(const struct source *source, char *line)
 {
+	static const char *const settings[] = { NULL, "ssl_cert_file",
+						"ssl_key_file", "ssl_ca_file",
+						"ssl_passphrase_command" };
 	const char *words[2] = { NULL, NULL }, *token;
-	int count = 0, is_quoted;
+	struct source place = *source;
+	int count = 0, is_quoted, ends_field, is_directive = 0;
 
-	while ((token = token_next(&line, &is_quoted)) != NULL) {
+	while ((token = token_next(&line, &is_quoted, &ends_field)) != NULL) {
 		if (token[0] == '@' && token[1] != '\0' && !is_quoted)
-			file_read(source, token + 1, "@file");
+			file_read(&place, token + 1, "@file");
+		else if (source->has_hosts && !is_directive &&
+			 place.field < VOUCH_COUNT(settings) &&
+			 settings[place.field])
+			source->reader->setting_found(source->reader->data,
+						      settings[place.field],
+						      token);
 		if (count < 2)
 			words[count] = token;
-		count++;
+		if (count++ == 0 && !source->is_list)
+			is_directive = vouch__is_one_of(
+				token, VOUCH_LIST("include", "include_dir",
+						  "include_if_exists"));
+		place.field += ends_field && !source->is_list;
 	}
-	if (count == 2 && !source->is_list)
+	if (count == 2 && is_directive)
 		directive_follow(source, words[0], words[1]);
 }
 
@@ -246,4 +263,14 @@ void vouch__conf_rules_read(struct vouch_conf_reader *reader, const char *path,
 				       .directory = "/" };
 
 	file_read(&source, path, named_by);
+}
+
+void vouch__conf_hosts_read(struct vouch_conf_reader *reader, const char *path)
+{
+	const struct source source = { .reader = reader,
+				       .line_read = rule_read,
+				       .directory = "/",
+				       .has_hosts = 1 };
+
+	file_read(&source, path, "hosts_file");
 }

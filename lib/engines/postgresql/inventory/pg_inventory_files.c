@@ -51,7 +51,7 @@ static const struct path_setting {
 /* vouch itself puts unix_socket_directories on the command line. */
 static const char overrides[] =
 	"SELECT name, setting FROM pg_settings WHERE name IN ('config_file',"
-	" 'hba_file', 'ident_file') OR (source = 'command line'"
+	" 'hba_file', 'ident_file', 'hosts_file') OR (source = 'command line'"
 	" AND name <> 'unix_socket_directories' AND NOT " VOUCH_PG_LISTS_MODULE
 	" AND NOT " VOUCH_PG_IS_AGENTS_COMMAND ")";
 
@@ -271,17 +271,50 @@ static void setting_follow(struct named *named,
 	free(value);
 }
 
-static void rules_follow(struct named *named, const char *directory,
-			 const char *setting, const char *standard)
+static int rules_find(struct named *named, const char *directory,
+		      const char *setting, const char *standard,
+		      char path[PATH_MAX])
 {
 	const char *given = value_of(named, setting, NULL);
+	const int fits =
+		vouch__path_resolve(given ? named->config->pgdata : directory,
+				    given ? given : standard, path);
+
+	named->reader.is_incomplete |= !fits;
+	return fits;
+}
+
+static void host_follow(void *data, const char *name, const char *value)
+{
+	struct named *named = data;
+	const int is_used = is_on(value_of(named, "ssl", "no")) &&
+			    is_on(value_of(named, "ssl_sni", "no"));
+	VOUCH_OWNED_TEXT(command) = strdup(value);
+	char named_by[VOUCH_NAME_SIZE];
+
+	VOUCH_PRINT(named_by, "%s, from hosts_file%s", name,
+		    is_used ? "" : VOUCH_NOT_IN_USE);
+	if (!command)
+		named->settings.is_out_of_memory = 1;
+	else if (vouch__ends_with(name, "_command"))
+		programs_add(named, command, named_by);
+	else if (value[0] != '\0')
+		path_add(named, named->config->pgdata, value, named_by,
+			 !is_used);
+}
+
+/* PostgreSQL 19 and later read this file, but do not require it. */
+static void hosts_follow(struct named *named, const char *directory)
+{
+	struct vouch_conf_reader reader = { .file_found = file_add,
+					    .setting_found = host_follow,
+					    .data = named };
 	char path[PATH_MAX];
 
-	if (vouch__path_resolve(given ? named->config->pgdata : directory,
-				given ? given : standard, path))
-		vouch__conf_rules_read(&named->reader, path, setting);
-	else
-		named->reader.is_incomplete = 1;
+	if (rules_find(named, directory, "hosts_file", "pg_hosts.conf", path) &&
+	    access(path, F_OK) == 0)
+		vouch__conf_hosts_read(&reader, path);
+	named->reader.is_incomplete |= reader.is_incomplete;
 }
 
 /* `running` has the settings of a running server that override its files. */
@@ -311,10 +344,13 @@ static void files_find(struct named *named,
 	VOUCH_EACH_ITEM (item, running, VOUCH_ITEM_SETTING)
 		vouch__inventory_add(&named->settings, VOUCH_ITEM_SETTING,
 				     item->name, item->value, NULL);
-	rules_follow(named, directory, "hba_file", "pg_hba.conf");
-	rules_follow(named, directory, "ident_file", "pg_ident.conf");
+	if (rules_find(named, directory, "hba_file", "pg_hba.conf", file))
+		vouch__conf_rules_read(&named->reader, file, "hba_file");
+	if (rules_find(named, directory, "ident_file", "pg_ident.conf", file))
+		vouch__conf_rules_read(&named->reader, file, "ident_file");
 	for (size_t i = 0; i < VOUCH_COUNT(path_settings); i++)
 		setting_follow(named, &path_settings[i]);
+	hosts_follow(named, directory);
 	VOUCH_EACH (name, debian, VOUCH_COUNT(debian))
 		if (vouch__path_below(directory, VOUCH_PG_DEBIAN))
 			path_add(named, directory, *name, "pg_ctlcluster", 1);
