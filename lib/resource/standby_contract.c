@@ -123,11 +123,27 @@ static int could_load_module(const struct agent_run *run)
 				    VOUCH_IGNORED) == VOUCH_OK;
 }
 
+/* A locked standby shows only the contract with which it was started. */
+static int hides_contract(const struct agent_run *run)
+{
+	const struct vouch_engine *engine = run->agent->engine;
+	struct vouch_live_contract live;
+
+	return engine->lock_check &&
+	       vouch__live_contract_read(run->config, &live, VOUCH_IGNORED) ==
+		       VOUCH_OK &&
+	       live.serial != 0 &&
+	       engine->lock_check(run->config,
+				  agent_within(run->agent, QUERY_MS)) &&
+	       engine->contract_given(run->config, VOUCH_IGNORED) != VOUCH_YES;
+}
+
 int fact_module_needs_restart(const struct agent_run *run)
 {
 	struct vouch_terms current;
 
-	return (agent_loads_module(run) && has_other_contract(run, &current)) ||
+	return (agent_loads_module(run) &&
+		(has_other_contract(run, &current) || hides_contract(run))) ||
 	       could_load_module(run);
 }
 

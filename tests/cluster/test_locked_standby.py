@@ -50,6 +50,15 @@ def held(report, it, relation):
     takes_over(report, it, relation + " stays locked", primary, rows)
 
 
+def changed(report, it, relation):
+    """The standbys have applied a contract that is not on their command lines."""
+    primary = it.promoted()
+    for k in "21":
+        it.contract_set(primary, "--k=" + k)
+        it.wait_for("all servers have k=" + k, lambda k=k: all(it.sql(node, "show synchronous_standby_names").startswith("ANY " + k) for node in NODES))
+    held(report, it, relation)
+
+
 def released(report, it, relation):
     """One standby is stopped under the lock, and misses its end."""
     primary = it.promoted()
@@ -75,4 +84,5 @@ def each(case, default):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"held": each(held, "pg_class pg_authid vouch.epoch"), "released": each(released, "pg_class pg_authid")}))
+    sys.exit(main({"held": each(held, "pg_class pg_authid vouch.epoch"), "released": each(released, "pg_class pg_authid"),
+                   "changed": each(changed, "pg_proc")}))

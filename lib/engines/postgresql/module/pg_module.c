@@ -7,6 +7,7 @@
 #include "engines/postgresql/module/module.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/unopened/unopened.h"
 
 #define STATE(f, key, kind) VOUCH_FIELD(vouch_pg_module, state.f, key, kind)
 static VOUCH_TABLE(active_shape, vouch_pg_module,
@@ -141,6 +142,11 @@ vouch__pg_contract_apply(const struct vouch_config *config, uint64_t run,
 	VOUCH_TRY(VOUCH_BUILD(
 		sql, error, "SET vouch.contract = '%" PRIu64 " %" PRIu64 " %s'",
 		run, serial, names));
+	if (!vouch__pg_request_note(config))
+		return vouch__error_set(error, VOUCH_E_IO,
+					"could not create a file in "
+					"%s/" VOUCH_PG_TEMPORARY ": %m",
+					config->pgdata);
 	code = vouch__pg_query(connection, sql, NULL, 0, deadline, &result,
 			       state, error);
 	if (strcmp(state, "55000") != 0)

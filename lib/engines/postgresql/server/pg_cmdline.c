@@ -8,6 +8,7 @@
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
+#include "engines/postgresql/unopened/unopened.h"
 
 enum { CMDLINE_MAX = 64 * 1024 };
 
@@ -141,9 +142,8 @@ enum vouch_answer vouch__pg_contract_given(const struct vouch_config *config,
 				 "the recorded contract is unreadable");
 		return VOUCH_UNKNOWN;
 	}
-	/* No request can have reached a server that has yet to open. */
 	if (waits != VOUCH_NO && vouch__pg_loads_module(processes.postmaster) &&
-	    vouch__pg_status_read(config) != VOUCH_PG_STATUS_STARTING) {
+	    !vouch__pg_keeps_first_contract(config)) {
 		vouch__error_set(
 			error, VOUCH_E_STATE,
 			"only the server module knows the current contract");

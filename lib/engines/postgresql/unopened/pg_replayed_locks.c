@@ -15,8 +15,9 @@
 #include "engines/postgresql/unopened/unopened.h"
 
 #define NOTE "/" VOUCH_PG_TEMPORARY "/pgsql_tmp.vouch-locked"
+#define REQUESTED "/" VOUCH_PG_TEMPORARY "/pgsql_tmp.vouch-contract"
 
-enum { PATH_SIZE = VOUCH_PATH_SIZE + sizeof(NOTE), FRESH_MS = 1000 };
+enum { PATH_SIZE = VOUCH_PATH_SIZE + sizeof(REQUESTED), FRESH_MS = 1000 };
 
 /* A lock that this session can pass may block the other members' queries. None
  * of them reads pg_largeobject or its index, whose rewrite can take hours. */
@@ -42,19 +43,36 @@ int vouch__pg_is_locked(const struct vouch_config *config)
 	       vouch__pg_is_hot_standby(config);
 }
 
-int vouch__pg_lock_note(const struct vouch_config *config)
+static int file_touch(const struct vouch_config *config, const char *name)
 {
 	char path[PATH_SIZE];
 	VOUCH_OWNED_FD(fd) = -1;
-	mode_t mode;
+	const mode_t mode = vouch__pg_temporary_prepare(config);
 
-	if (!vouch__pg_is_hot_standby(config) ||
-	    (mode = vouch__pg_temporary_prepare(config)) == 0)
+	if (mode == 0 || !VOUCH_FITS(path, "%s%s", config->pgdata, name))
 		return 0;
-	fd = open(VOUCH_PG_JOIN(path, config->pgdata, NOTE),
+	fd = open(path,
 		  O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC,
 		  mode);
 	return fd >= 0 && fchmod(fd, mode) == 0 && futimens(fd, NULL) == 0;
+}
+
+int vouch__pg_lock_note(const struct vouch_config *config)
+{
+	return vouch__pg_is_hot_standby(config) && file_touch(config, NOTE);
+}
+
+int vouch__pg_request_note(const struct vouch_config *config)
+{
+	return !vouch__pg_is_hot_standby(config) ||
+	       file_touch(config, REQUESTED);
+}
+
+int vouch__pg_keeps_first_contract(const struct vouch_config *config)
+{
+	return vouch__pg_is_starting(config) ||
+	       (vouch__pg_is_locked(config) &&
+		vouch__pg_file_is_missing(config, &REQUESTED[1]));
 }
 
 static int is_fresh(const char *path)

@@ -28,6 +28,12 @@ int vouch__pg_lock_note(const struct vouch_config *config);
 int vouch__pg_is_locked(const struct vouch_config *config);
 VOUCH_PG_IMPLEMENTS(rejects_queries) vouch__pg_rejects_queries;
 
+/* Records that a standby's server module is about to get another contract.
+ * Returns false after an error. */
+int vouch__pg_request_note(const struct vouch_config *config);
+/* Returns true if the standby rejects queries, and has had no such request. */
+int vouch__pg_keeps_first_contract(const struct vouch_config *config);
+
 /* Creates the directory of the server's temporary files. Each start removes
  * those, and no backup includes them. Returns the mode for a file, or 0. */
 #define VOUCH_PG_TEMPORARY "base/pgsql_tmp"
