@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "common/file_system.h"
+#include "common/os/processes.h"
 #include "common/program.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/rejoin/branch_parts.h"
@@ -32,6 +34,7 @@ enum {
 
 /* Any role may log in without a password. The only socket is in a directory
  * that only the database's operating system user can enter. */
+#define FOLDER "vouch-server-"
 #define HBA_FILE "/pg_hba.conf"
 static const char hba_rule[] = "local all all trust\n";
 
@@ -141,6 +144,23 @@ static enum vouch_error_code hba_write(const struct vouch_config *server,
 	return vouch__error_set(error, VOUCH_E_IO, "%s: %m", path);
 }
 
+/* Removes the directories that killed commands of this user have left. */
+static void folders_sweep(void)
+{
+	VOUCH_EACH_ENTRY (entry, "/tmp") {
+		char path[VOUCH_PATH_SIZE];
+		struct stat seen;
+		int process = 0;
+
+		if (sscanf(entry->d_name, FOLDER "%d", &process) == 1 &&
+		    process > 0 && !vouch__process_may_exist(process) &&
+		    lstat(VOUCH_PG_JOIN(path, "/tmp/", entry->d_name), &seen) ==
+			    0 &&
+		    S_ISDIR(seen.st_mode) && seen.st_uid == geteuid())
+			(void)vouch__folder_remove(path);
+	}
+}
+
 enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
 					      uint32_t timeline, uint64_t lsn,
 					      int log,
@@ -152,8 +172,10 @@ enum vouch_error_code vouch__pg_private_start(const struct vouch_config *config,
 
 	server->config = *config;
 	server->postmaster = 0;
+	folders_sweep();
 	/* The path of a socket has to be short. */
-	VOUCH_COPY(server->config.socket_dir, "/tmp/vouch-XXXXXX");
+	VOUCH_PRINT(server->config.socket_dir, "/tmp/" FOLDER "%d-XXXXXX",
+		    (int)getpid());
 	if (!mkdtemp(folder)) {
 		folder[0] = '\0';
 		return vouch__error_set(error, VOUCH_E_IO,

@@ -108,7 +108,10 @@ void vouch__pg_catalogs_save(const struct vouch_config *config,
 	if (mode == 0)
 		return;
 	VOUCH_PG_JOIN(path, config->pgdata, "/" CACHE);
-	fd = mkostemp(VOUCH_PG_JOIN(draft, path, ".XXXXXX"), O_CLOEXEC);
+	/* With one name, killed writers leave at most one draft. The checksum
+	 * rejects what two writers have mixed. */
+	fd = open(VOUCH_PG_JOIN(draft, path, ".new"),
+		  O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return;
 	checksum = checksum_of(parts);

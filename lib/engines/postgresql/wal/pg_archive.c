@@ -14,7 +14,8 @@ enum { SLOW_MS = 30000, SEGMENT_HEADER = 40 };
  * $4 is the requested file, and $5 the size of a segment. The command's output
  * is discarded, since it may contain a secret. */
 static const char script[] =
-	"cd \"$1\" || exit; sh -c \"$2\" >/dev/null 2>&1; status=$?;"
+	"cd \"$1\" || exit; trap 'rm -f \"$3\"; exit 1' TERM;"
+	"sh -c \"$2\" >/dev/null 2>&1; status=$?;"
 	"if [ $status = 0 ] && [ -e \"$3\" ]; then echo found;"
 	"cmp -s \"$3\" \"pg_wal/$4\";"
 	"case $? in 1) echo differs;; 126|127) echo broken;; esac;"
@@ -82,8 +83,11 @@ vouch__pg_archive_ask(const struct vouch_config *config, const char *command,
 		command_fill(command ? command : configured, file, path);
 	if (filled != NULL &&
 	    vouch__pg_shell_listen(config, argv, deadline, hear, &heard,
-				   VOUCH_IGNORED) == VOUCH_E_TIMEOUT)
+				   VOUCH_IGNORED) == VOUCH_E_TIMEOUT) {
+		/* The script was killed, and could not remove the file. */
+		(void)!vouch__pg_file_remove(config, path, VOUCH_IGNORED);
 		heard = VOUCH_ARCHIVE_SILENT;
+	}
 	return heard;
 }
 
