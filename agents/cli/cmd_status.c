@@ -4,6 +4,7 @@
 
 #include "agents/cli/cli.h"
 #include "common/json.h"
+#include "common/program.h"
 #include "diagnosis/reports.h"
 
 enum { SCREEN_SIZE = 1 << 16 };
@@ -58,7 +59,7 @@ static enum cli_status status_redraw(struct cli *cli)
 {
 	VOUCH_LOCAL_ARRAY(char, screen, SCREEN_SIZE);
 	int status;
-	pid_t child = fork();
+	pid_t child = vouch__fork();
 
 	if (child == 0) {
 		/* The screen is written at once, because half of a screen
@@ -69,8 +70,8 @@ static enum cli_status status_redraw(struct cli *cli)
 		(void)fflush(stdout);
 		_exit(status);
 	}
-	if (child < 0 || waitpid(child, &status, 0) != child ||
-	    !WIFEXITED(status)) {
+	status = child < 0 ? -1 : vouch__program_await(child);
+	if (!WIFEXITED(status)) {
 		(void)fprintf(stderr, "vouch: status was interrupted\n");
 		return CLI_FAILED;
 	}

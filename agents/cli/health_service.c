@@ -11,9 +11,9 @@
 #include <signal.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 
 #include "agents/cli/health_http.h"
+#include "common/program.h"
 
 enum {
 	FRESH_MS = 500, /* a check may have begun so long before a request */
@@ -79,7 +79,7 @@ static void check_start(struct service *service, int kind)
 	*check = (struct check){ .began_ms = vouch__clock_steady_ms() };
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return;
-	child = fork();
+	child = vouch__fork();
 	if (child == 0)
 		check_run(service, kind, ends[1]);
 	(void)close(ends[1]);
@@ -98,7 +98,7 @@ static void check_finish(struct check *check, struct pollfd *result)
 	    (ssize_t)sizeof(check->health))
 		memset(&check->health, 0, sizeof(check->health));
 	(void)close(result->fd);
-	(void)waitpid(check->child, NULL, 0);
+	(void)vouch__program_await(check->child);
 	result->fd = -1;
 	check->child = 0;
 }

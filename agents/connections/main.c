@@ -12,6 +12,7 @@
 #include <netinet/ip_icmp.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 
@@ -121,6 +122,7 @@ static void give_up(int number)
 static void report(const char *results)
 {
 	if (fork() == 0) {
+		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 		(void)execl("/usr/sbin/attrd_updater", "attrd_updater",
 			    "--private", "--update", results, "--name",
 			    getenv("OCF_RESOURCE_INSTANCE"), (char *)NULL);

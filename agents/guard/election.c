@@ -23,9 +23,9 @@ enum { PAUSE_MS = 50, TEXT_SIZE = 512 };
 static int tool_run(const char *const argv[], int output,
 		    struct vouch_deadline deadline)
 {
-	const struct vouch_program program = {
-		.argv = argv, .as_root = 1, .output = output, .dies_by = SIGKILL
-	};
+	const struct vouch_program program = { .argv = argv,
+					       .as_root = 1,
+					       .output = output };
 	pid_t child;
 
 	return vouch__program_start(&program, &child) == 0 &&

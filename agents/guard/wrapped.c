@@ -126,7 +126,8 @@ enum vouch_error_code wrapped_find(struct wrapped *wrapped, const char *name,
 }
 
 /* The agent runs as root, as under Pacemaker. It dies with the guard, because
- * no promotion may continue without the process that completes it (P6-F2). */
+ * no promotion may continue without the process that completes it (P6-F2).
+ * What it starts for its resource stays, as under Pacemaker. */
 static int program_start(const struct wrapped *wrapped, const char *action,
 			 int output, int words, pid_t *child)
 {
@@ -142,7 +143,7 @@ static int program_start(const struct wrapped *wrapped, const char *action,
 		.input = VOUCH_STREAM_KEPT,
 		.output = output,
 		.errors = words,
-		.dies_by = SIGKILL,
+		.remains = VOUCH_LEAVES_DAEMONS,
 		.exit_unable = PCMK_OCF_NOT_INSTALLED,
 	};
 
@@ -238,7 +239,7 @@ int wrapped_has_ended(struct wrapped *wrapped, struct wrapped_run *run,
 
 void wrapped_kill(struct wrapped *wrapped, struct wrapped_run *run)
 {
-	(void)kill(run->child, SIGKILL);
+	vouch__program_kill(run->child);
 	while (!wrapped_has_ended(wrapped, run, PAUSE_MS))
 		;
 	wrapped->late_ms = vouch__clock_steady_ms() - run->began_ms;

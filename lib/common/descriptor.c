@@ -29,6 +29,21 @@ void vouch__descriptor_unlock(int fd)
 		(void)flock(fd, LOCK_UN);
 }
 
+/* Unlike flock(), a record lock tells who has it. */
+void vouch__descriptor_sign(int fd)
+{
+	(void)fcntl(fd, F_SETLK, &(struct flock){ .l_type = F_RDLCK });
+}
+
+pid_t vouch__descriptor_signer(int fd)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+
+	return fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK
+		       ? lock.l_pid
+		       : 0;
+}
+
 int vouch__descriptor_is_named(int fd)
 {
 	struct stat status;

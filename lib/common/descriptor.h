@@ -14,6 +14,10 @@ int vouch__descriptor_open(const char *path);
 int vouch__descriptor_lock(int fd);
 int vouch__descriptor_lock_shared(int fd);
 void vouch__descriptor_unlock(int fd);
+/* The second returns the process that has called the first for that file, and
+ * still has it open, or 0. */
+void vouch__descriptor_sign(int fd);
+pid_t vouch__descriptor_signer(int fd);
 /* Returns false once the file was removed or replaced. */
 int vouch__descriptor_is_named(int fd);
 void vouch__descriptor_close(int fd);

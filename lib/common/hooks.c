@@ -102,7 +102,8 @@ static void hook_start(const struct vouch_config *config, const char *path,
 					       .output = output,
 					       .errors = output,
 					       .has_session = 1,
-					       .dies_by = SIGKILL };
+					       .remains =
+						       VOUCH_LEAVES_SERVERS };
 
 	VOUCH_PRINT(set[0], "PATH=%s:/usr/local/bin:/usr/bin:/bin",
 		    config->bindir);
@@ -119,7 +120,6 @@ static void hook_start(const struct vouch_config *config, const char *path,
 				: vouch__program_start(&program, &hook->child);
 }
 
-/* A killed hook is not awaited, because a hanging disk could keep it alive. */
 static enum vouch_error_code hook_await(const struct running *hook,
 					const struct vouch_hook_event *event,
 					struct vouch_error *error)
@@ -138,7 +138,7 @@ static enum vouch_error_code hook_await(const struct running *hook,
 		if (poll(&interrupt, 1, 0) <= 0 &&
 		    vouch__wait(event->deadline, STEP_MS))
 			continue;
-		(void)kill(-hook->child, SIGKILL);
+		(void)vouch__program_end(hook->child, vouch__deadline_in(0));
 		return vouch__error_set(error, VOUCH_E_TIMEOUT,
 					"did not finish in time");
 	}

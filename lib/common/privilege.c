@@ -13,6 +13,8 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
+#include "common/os/children.h"
+
 /* On 32-bit systems, the plain names take ids of 16 bits. */
 #ifdef SYS_setresuid32
 #define ID_CALL(name) SYS_##name##32
@@ -20,15 +22,22 @@
 #define ID_CALL(name) SYS_##name
 #endif
 
+/* The kernel forgets the death signal at each change of identity. */
+static int rebound(long result)
+{
+	vouch__fork_rebind();
+	return result == 0;
+}
+
 static int user_set(uid_t effective)
 {
-	return syscall(ID_CALL(setresuid), -1L, (long)effective, -1L) == 0;
+	return rebound(syscall(ID_CALL(setresuid), -1L, (long)effective, -1L));
 }
 
 static int groups_set(gid_t effective, const gid_t *groups, int count)
 {
 	return syscall(ID_CALL(setgroups), (long)count, groups) == 0 &&
-	       syscall(ID_CALL(setresgid), -1L, (long)effective, -1L) == 0;
+	       rebound(syscall(ID_CALL(setresgid), -1L, (long)effective, -1L));
 }
 
 static int root_groups_set(void)
@@ -193,6 +202,7 @@ enum vouch_error_code vouch__privilege_drop(const struct vouch_config *config,
 	if (!is_dropped(config) || seteuid(0) == 0)
 		return vouch__error_set(error, VOUCH_E_PERMISSION,
 					"could not drop root privileges");
+	vouch__fork_rebind();
 	return VOUCH_OK;
 }
 
@@ -230,7 +240,6 @@ static int has_groups(const struct vouch_identity *identity)
 enum vouch_error_code vouch__identity_restore(struct vouch_identity *identity,
 					      struct vouch_error *error)
 {
-	/* The kernel forgets the death signal at each change of identity. */
 	const int is_restored =
 		(geteuid() == identity->uid && getegid() == identity->gid &&
 		 has_groups(identity)) ||

@@ -23,16 +23,6 @@ enum {
 	DESCRIPTORS_MAX = 32, /* of a process that forks without an exec */
 };
 
-void vouch__signals_reset(void)
-{
-	sigset_t none;
-
-	for (int number = 1; number < NSIG; number++)
-		(void)signal(number, SIG_DFL);
-	(void)sigemptyset(&none);
-	(void)sigprocmask(SIG_SETMASK, &none, NULL);
-}
-
 /* --- in the child, up to exec --- */
 
 void vouch__cores_forbid(void)
@@ -50,7 +40,7 @@ static void parent_leave(int report)
 {
 	int own;
 
-	if (fork() != 0)
+	if (vouch__fork_lasting() != 0)
 		_exit(0);
 	own = (int)getpid();
 	if (write(report, &own, sizeof(own)) < 0)
@@ -89,14 +79,6 @@ static int streams_take(const struct vouch_program *program)
 	return 1;
 }
 
-/* A change of identity forgets it, so that it comes after that. */
-static int parent_death_bind(const struct vouch_program *program, pid_t caller)
-{
-	return program->dies_by == 0 ||
-	       (prctl(PR_SET_PDEATHSIG, program->dies_by) == 0 &&
-		getppid() == caller);
-}
-
 static const char *const *environment_take(const struct vouch_program *program)
 {
 	static const char *const plain[] = {
@@ -119,38 +101,44 @@ static int is_awaited(int report)
 	return poll(&(struct pollfd){ .fd = report }, 1, 0) == 0;
 }
 
+/* The database's user must not type into root's terminal. */
+static int needs_session(const struct vouch_program *program)
+{
+	return program->has_session || program->owner;
+}
+
+static _Noreturn void failure_report(int report, int status)
+{
+	const int failure = errno;
+
+	_exit(write(report, &failure, sizeof(failure)) < 0 ? 126 : status);
+}
+
 /* The child reports only an errno to the caller. If the kernel cannot close
  * all other descriptors at once, exec closes those that vouch has opened. */
-_Noreturn static void become(const struct vouch_program *program, int report,
-			     pid_t caller)
+_Noreturn static void become(const struct vouch_program *program, int report)
 {
 	const char *path = program->path ? program->path : program->argv[0];
 	const char *const *environment = environment_take(program);
-	int failure;
 
 	report = fcntl(report, F_DUPFD_CLOEXEC, HIGH);
 	if (environment && program->prepare)
 		environment = program->prepare(program->owner, environment);
 	errno = EPERM;
-	/* The database's user must not type into root's terminal. */
-	if (environment &&
-	    ((!program->has_session && !program->owner) || setsid() >= 0) &&
+	if (environment && (!needs_session(program) || setsid() >= 0) &&
 	    identity_take(program) && streams_take(program) &&
 	    dup3(report, REPORT, O_CLOEXEC) == REPORT &&
 	    (close_range(REPORT + 1, ~0u, 0) == 0 || errno == ENOSYS)) {
 		report = REPORT;
-		if (program->has_session && program->dies_by == 0)
+		if (needs_session(program))
 			vouch__signals_reset();
-		if (parent_death_bind(program, caller) &&
-		    (!program->prepare || is_awaited(report)))
+		if (!program->prepare || is_awaited(report))
 			(void)execve(path,
 				     (char *const *)(uintptr_t)program->argv,
 				     (char *const *)(uintptr_t)environment);
 	}
-	failure = errno;
-	if (write(report, &failure, sizeof(failure)) < 0)
-		_exit(126);
-	_exit(program->exit_unable ? program->exit_unable : 127);
+	failure_report(report,
+		       program->exit_unable ? program->exit_unable : 127);
 }
 
 /* --- in the caller --- */
@@ -169,18 +157,25 @@ static int report_read(int fd, int unreadable)
 
 int vouch__program_start(const struct vouch_program *program, pid_t *child)
 {
-	const pid_t caller = getpid();
 	int ends[2], failure;
 
 	*child = -1;
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return errno;
-	*child = fork();
+	*child =
+		program->remains == VOUCH_STAYS
+			? vouch__fork_lasting()
+			: vouch__fork_reaped(program->remains,
+					     program->dies_by ? program->dies_by
+							      : SIGKILL,
+					     needs_session(program));
+	if (*child == VOUCH_FORK_REFUSED)
+		failure_report(ends[1], 126);
 	if (*child == 0) {
 		(void)close(ends[0]);
 		if (program->is_orphan)
 			parent_leave(ends[1]);
-		become(program, ends[1], caller);
+		become(program, ends[1]);
 	}
 	failure = *child < 0 ? errno : 0;
 	(void)close(ends[1]);
@@ -215,7 +210,7 @@ int vouch__program_fork(void (*run)(const char *), const char *argument,
 {
 	char name[16];
 
-	*child = fork();
+	*child = vouch__fork_lasting();
 	if (*child != 0)
 		return *child > 0 ? 0 : errno;
 	files_close();
@@ -224,12 +219,6 @@ int vouch__program_fork(void (*run)(const char *), const char *argument,
 	(void)prctl(PR_SET_NAME, name);
 	run(argument);
 	exit(0);
-}
-
-void vouch__program_kill(pid_t child)
-{
-	if (kill(-child, SIGKILL) != 0)
-		(void)kill(child, SIGKILL);
 }
 
 void vouch__programs_reap(void)
@@ -301,7 +290,7 @@ vouch__program_check(int (*passes)(const void *data, struct vouch_error *error),
 
 	if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
 		return VOUCH_UNKNOWN;
-	child = fork();
+	child = vouch__fork();
 	if (child == 0) {
 		if (passes(data, &why))
 			_exit(0);

@@ -10,6 +10,8 @@
 #include <signal.h>
 
 #include "common/config.h"
+#include "common/os/children.h"
+#include "common/os/reaper.h"
 
 /* A standard stream that stays the caller's. */
 enum { VOUCH_STREAM_KEPT = -1 };
@@ -32,18 +34,20 @@ struct vouch_program {
 	int as_root;
 	int input, output, errors; /* 0 selects /dev/null */
 	int has_session;	   /* of its own, so that it has no terminal */
-	/* It is no child of the caller, who never has to wait for it. */
+	/* It is no child of the caller, who never has to wait for it. This
+	 * requires VOUCH_STAYS. */
 	int is_orphan;
 	int writes_no_core;
-	/* The signal that it gets when its caller ends. 0: it goes on; with a
-	 * session of its own it ignores no signal then. */
+	enum vouch_remains remains;
+	/* The first signal when the caller ends (reaper.h). 0 is SIGKILL. */
 	int dies_by;
 	/* How a process ends that could not become it. 0: that is an error of
 	 * vouch__program_start(). */
 	int exit_unable;
 };
 
-/* Returns 0 once the program is running, or else an errno value. */
+/* Returns 0 once the program is running, or else an errno value. Unless the
+ * program stays, `child` is its reaper. */
 VOUCH_MUST_CHECK int vouch__program_start(const struct vouch_program *program,
 					  pid_t *child);
 
@@ -51,15 +55,12 @@ VOUCH_MUST_CHECK int vouch__program_start(const struct vouch_program *program,
  * "vouch:ARGUMENT". The caller must have one thread. Returns 0 or an errno. */
 VOUCH_MUST_CHECK int vouch__program_fork(void (*run)(const char *),
 					 const char *argument, pid_t *child);
-/* Kills a child and its process group, without waiting for their end. */
-void vouch__program_kill(pid_t child);
 /* Collects all children that have ended. */
 void vouch__programs_reap(void);
 
 /* Waits until the child has ended, which may also be a fork of this program.
- * One that has not at the deadline is killed, and with it all of the group that
- * it leads. The status is that of waitpid(): 0 is success; -1: the child is
- * lost. */
+ * One that has not at the deadline is killed, with all that it has started. The
+ * status is that of waitpid(): 0 is success; -1: the child is lost. */
 int vouch__program_end(pid_t child, struct vouch_deadline deadline);
 /* The same for one that takes the time that it takes. */
 int vouch__program_await(pid_t child);
@@ -76,9 +77,6 @@ vouch__program_check(int (*passes)(const void *data, struct vouch_error *error),
 
 /* This process and its later children write no core files. */
 void vouch__cores_forbid(void);
-
-/* No signal is ignored or blocked any more, and none is caught. */
-void vouch__signals_reset(void);
 
 /* --- this program's environment ------------------------------------------- */
 

@@ -298,7 +298,9 @@ pid_t agent_command_start(const struct agent *agent, const char *const argv[],
 {
 	const struct vouch_program program = { .argv = argv,
 					       .as_root = 1,
-					       .has_session = 1 };
+					       .has_session = 1,
+					       .remains = VOUCH_LEAVES_SERVERS,
+					       .dies_by = SIGTERM };
 	const char *name = agent->config.name;
 	pid_t child;
 

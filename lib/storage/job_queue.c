@@ -181,6 +181,14 @@ int vouch__job_open(const struct vouch_queue *queue, const char *job)
 	return -1;
 }
 
+pid_t vouch__job_process(const struct vouch_queue *queue, const char *job)
+{
+	VOUCH_OWNED_FD(fd) =
+		open(PATH(queue, job, TAKEN), O_RDONLY | OPEN_FLAGS);
+
+	return fd < 0 ? 0 : vouch__descriptor_signer(fd);
+}
+
 int vouch__job_environment_load(int fd)
 {
 	VOUCH_OWNED_TEXT(text) = NULL;

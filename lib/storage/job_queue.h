@@ -58,6 +58,8 @@ void vouch__queue_clear(const struct vouch_queue *queue, const char *job);
 
 /* Returns the taken request, locked, or -1. */
 int vouch__job_open(const struct vouch_queue *queue, const char *job);
+/* Returns the process that has signed the taken request, or 0. */
+pid_t vouch__job_process(const struct vouch_queue *queue, const char *job);
 /* Replaces this process's environment with that of the request. */
 int vouch__job_environment_load(int fd);
 /* Marks the job as finished, and closes its file. This needs no root. */

@@ -180,6 +180,31 @@ static void the_next_worker_leaves_a_running_job_alone(void **unused)
 	finish("ab");
 }
 
+static void the_next_worker_replaces_a_running_job(void **unused)
+{
+	(void)unused;
+	begin(AGENT_JOB_RECHECK);
+	newest_kill(1);
+	agent_job_request_with(AGENT_JOB_RECHECK, "b");
+	AWAIT(waitpid(-1, NULL, WNOHANG) < 0);
+	finish("ab");
+}
+
+/* The first job keeps the worker busy, as the job "grants" does. */
+static void a_replaced_job_leaves_no_zombie(void **unused)
+{
+	char text[32];
+
+	(void)unused;
+	begin(AGENT_JOB_AFTER_STOP);
+	agent_job_request_with(AGENT_JOB_PUBLISH, "a");
+	AWAIT(has_begun("aa"));
+	assert_true(vouch__short_read("pids", text, sizeof(text)) > 0);
+	agent_job_request_with(AGENT_JOB_PUBLISH, "b");
+	AWAIT(has_begun("aab") && kill((pid_t)atol(text), 0) != 0);
+	finish("aab");
+}
+
 static void server_crash(void)
 {
 	assert_int_equal(mkdir("state", 0700), 0);
@@ -253,6 +278,8 @@ int main(int argc, char **argv)
 		cmocka_unit_test(a_killed_job_is_resumed_three_times),
 		cmocka_unit_test(the_next_worker_resumes_a_killed_job),
 		cmocka_unit_test(the_next_worker_leaves_a_running_job_alone),
+		cmocka_unit_test(the_next_worker_replaces_a_running_job),
+		cmocka_unit_test(a_replaced_job_leaves_no_zombie),
 		cmocka_unit_test(a_crash_waits_for_no_job),
 		cmocka_unit_test(a_full_queue_loses_no_job_and_no_watch),
 		cmocka_unit_test(policies_exclude_each_other_without_a_queue),

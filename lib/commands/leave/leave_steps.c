@@ -192,6 +192,7 @@ static enum vouch_error_code run(struct leave *it, const char *const *argv)
 		.as_root = 1,
 		.errors = VOUCH_STREAM_KEPT,
 		.has_session = 1,
+		.remains = VOUCH_STAYS,
 	};
 	pid_t child;
 	int failure = vouch__program_start(&program, &child);

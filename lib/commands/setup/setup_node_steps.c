@@ -337,7 +337,9 @@ static int systemctl(const char *verb, const char *service,
 		     struct vouch_deadline deadline)
 {
 	const char *const argv[] = { "/bin/systemctl", verb, service, NULL };
-	const struct vouch_program program = { .argv = argv, .as_root = 1 };
+	const struct vouch_program program = {
+		.argv = argv, .as_root = 1, .remains = VOUCH_LEAVES_DAEMONS
+	};
 	pid_t child;
 
 	return vouch__program_start(&program, &child) == 0 &&

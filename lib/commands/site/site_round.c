@@ -549,6 +549,7 @@ void site_tend_aside(const struct vouch_call *call)
 				   call->config_used),
 		.as_root = 1,
 		.has_session = 1,
+		.remains = VOUCH_STAYS,
 	};
 	pid_t child;
 

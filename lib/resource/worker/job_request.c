@@ -20,6 +20,9 @@ static void worker_start(const char *path, const char *const *changes)
 		.changes = changes,
 		.as_root = 1,
 		.has_session = 1,
+		.remains = VOUCH_STAYS,
+		/* A long job would keep the zombie. */
+		.is_orphan = 1,
 	};
 	pid_t child;
 

@@ -63,6 +63,7 @@ void agent_job_run(const struct agent_program *program, const char *job)
 			  : -1;
 	caller.request = request;
 	if (request >= 0 && vouch__job_environment_load(request)) {
+		vouch__descriptor_sign(request);
 		for (int i = WATCH_COUNT; i < AGENT_JOB_COUNT; i++)
 			if (strcmp(agent_job_names[i], job) == 0 &&
 			    program->load(agent, job))
@@ -72,10 +73,17 @@ void agent_job_run(const struct agent_program *program, const char *job)
 	agent_caller_set(NULL);
 }
 
+/* The job may be the child of an earlier worker. */
 static void job_stop(struct worker *worker, enum agent_job job)
 {
-	if (worker->children[job] > 0)
-		vouch__program_kill(worker->children[job]);
+	const pid_t process =
+		worker->children[job] > 0
+			? worker->children[job]
+			: vouch__job_process(&worker->queue,
+					     agent_job_names[job]);
+
+	if (process > 0)
+		vouch__program_kill(process);
 	worker->children[job] = 0;
 	vouch__queue_clear(&worker->queue, agent_job_names[job]);
 }
@@ -314,15 +322,12 @@ static void job_advance(struct worker *worker, enum agent_job job,
 static int queue_serve(struct worker *worker)
 {
 	struct vouch_job_files files[AGENT_JOB_COUNT];
-	int is_busy = 0, has_children = 0, stores_grants = 0;
+	int is_busy = 0, stores_grants = 0;
 
-	VOUCH_EACH (child, worker->children, AGENT_JOB_COUNT) {
+	vouch__programs_reap();
+	VOUCH_EACH (child, worker->children, AGENT_JOB_COUNT)
 		if (*child > 0 && vouch__program_has_ended(*child))
 			*child = 0;
-		has_children |= *child > 0;
-	}
-	if (!has_children) /* the jobs that were stopped */
-		vouch__programs_reap();
 	vouch__queue_observe(&worker->queue, agent_job_names, AGENT_JOB_COUNT,
 			     files);
 	for (enum agent_job job = 0; job < AGENT_JOB_COUNT; job++) {

@@ -5,6 +5,7 @@
 #include <sys/file.h>
 #include <sys/uio.h>
 
+#include "common/descriptor.h"
 #include "machine/internal.h"
 
 static int descriptor_add(struct open_file *file)
@@ -79,6 +80,23 @@ SIM_REPLACE(int, close)(int fd)
 SIM_REPLACE(int, dup)(int fd)
 {
 	return descriptor_find(fd) ? descriptor_add(self->files[fd]) : -1;
+}
+
+SIM_REPLACE(void, vouch__descriptor_sign)(int fd)
+{
+	struct open_file *file = descriptor_find(fd);
+
+	if (file)
+		file->inode->signer = self->pid;
+}
+
+SIM_REPLACE(pid_t, vouch__descriptor_signer)(int fd)
+{
+	const struct open_file *file = descriptor_find(fd);
+
+	return file && sim_process_exists(file->inode->signer)
+		       ? file->inode->signer
+		       : 0;
 }
 
 SIM_REPLACE(int, flock)(int fd, int operation)

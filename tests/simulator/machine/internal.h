@@ -52,6 +52,7 @@ struct inode {
 	struct entry *entries;
 	struct inode *parent;
 	int shared_locks, exclusive_locks;
+	pid_t signer;
 	unsigned listeners, wakeups;
 };
 

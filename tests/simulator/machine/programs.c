@@ -135,7 +135,7 @@ SIM_REPLACE(int, vouch__program_start)
 		child->has_dropped_root = 1;
 	}
 	child->has_session = wanted->has_session;
-	child->dies_with_parent = wanted->dies_by != 0;
+	child->dies_with_parent = wanted->remains != VOUCH_STAYS;
 	*pid = child->pid;
 	return 0;
 }
@@ -180,6 +180,12 @@ SIM_REPLACE(int, vouch__program_end)
 		if (!sim_await(process_find(child), deadline))
 			sim_process_kill(child);
 	return process_status(child);
+}
+
+SIM_REPLACE(void, vouch__program_kill)(pid_t child)
+{
+	if (sim_process_exists(child))
+		sim_process_kill(child);
 }
 
 SIM_REPLACE(int, vouch__program_await)(pid_t child)

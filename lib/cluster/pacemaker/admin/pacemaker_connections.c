@@ -79,7 +79,6 @@ static void attributes_read(const char *name, char lines[XML_SIZE])
 	const struct vouch_program program = {
 		.argv = argv,
 		.output = memfd_create("attributes", MFD_CLOEXEC),
-		.dies_by = SIGKILL,
 	};
 	ssize_t length = 0;
 	pid_t child;

@@ -88,8 +88,7 @@ vouch__cluster_tool_run_accepting(const char *const argv[], int accepted,
 				  const char *failure,
 				  struct vouch_error *error)
 {
-	const struct vouch_program program = { .argv = argv,
-					       .dies_by = SIGKILL };
+	const struct vouch_program program = { .argv = argv };
 	pid_t child;
 	int number = vouch__program_start(&program, &child), status;
 

@@ -11,7 +11,6 @@
 #include <signal.h>
 #include <stdatomic.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 
 #include "cluster/pacemaker/cib/cib_xml.h"
@@ -86,17 +85,14 @@ static int byte_await(int line)
 }
 
 static _Noreturn void work_do(vouch_work *work, const void *input,
-			      struct mailbox *mailbox, int line, pid_t parent,
+			      struct mailbox *mailbox, int line,
 			      struct vouch_deadline deadline)
 {
 	struct vouch_error unraised = { 0 };
-	/* This comes first, because a change of user clears PDEATHSIG. */
 	enum vouch_error_code raised = vouch__privilege_raise(&unraised);
 
-	/* Dies with the caller, its own children with it (same group). */
+	/* A signal from the terminal is meant for the caller. */
 	(void)setpgid(0, 0);
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent)
-		_exit(1);
 	vouch__signals_reset();
 	if (!descriptors_reset(line))
 		_exit(1);
@@ -137,14 +133,6 @@ static int has_answered(int line)
 	return recv(line, &byte, 1, MSG_DONTWAIT) == 1;
 }
 
-static void reap(pid_t worker)
-{
-	/* It has ended or cannot survive this. */
-	(void)kill(-worker, SIGKILL);
-	(void)kill(worker, SIGKILL);
-	(void)vouch__program_await(worker);
-}
-
 static enum vouch_error_code conclude(const struct mailbox *mailbox, int ended,
 				      const char *what, void *output,
 				      size_t size, struct vouch_error *error)
@@ -170,15 +158,14 @@ static enum vouch_error_code begin(struct vouch_worker *worker,
 				   vouch_work *work, const void *input,
 				   struct vouch_error *error)
 {
-	pid_t parent = getpid();
 	int ends[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
 		return vouch__error_set(error, VOUCH_E_IO, "%s failed: %s",
 					worker->what, strerror(errno));
-	worker->process = fork();
+	worker->process = vouch__fork();
 	if (worker->process == 0)
-		work_do(work, input, worker->mailbox, ends[1], parent,
+		work_do(work, input, worker->mailbox, ends[1],
 			worker->deadline);
 	(void)close(ends[1]);
 	if (worker->process < 0) {
@@ -190,8 +177,6 @@ static enum vouch_error_code begin(struct vouch_worker *worker,
 		(void)close(ends[0]);
 		return code;
 	}
-	/* The worker does it, too: one of the two is first. */
-	(void)setpgid(worker->process, worker->process);
 	worker->line = ends[0];
 	/* A later child may drop root, and must not give this one orders. */
 	(void)madvise(worker->mailbox, sizeof(struct mailbox) + worker->room,
@@ -250,7 +235,8 @@ void vouch__worker_drop(struct vouch_worker *worker)
 {
 	if (!worker)
 		return;
-	reap(worker->process);
+	(void)kill(worker->process, SIGKILL);
+	(void)vouch__program_await(worker->process);
 	(void)close(worker->line);
 	release(worker);
 }

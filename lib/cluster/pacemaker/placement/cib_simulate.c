@@ -39,7 +39,6 @@ static int scheduler_run(int question, int answer)
 				   "--output-as=xml"),
 		.input = question,
 		.output = answer,
-		.dies_by = SIGKILL,
 	};
 	pid_t child;
 

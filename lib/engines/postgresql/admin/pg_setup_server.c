@@ -240,8 +240,9 @@ enum vouch_error_code vouch__pg_create(const struct vouch_config *config,
 		.argv = plain,
 		.environment = environment,
 		.owner = config,
+		/* It completes the directory, and holds the lock until then. */
 		.input = lock,
-		.has_session = 1,
+		.remains = VOUCH_STAYS,
 	};
 	pid_t child;
 	int failure;

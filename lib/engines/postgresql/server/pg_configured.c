@@ -63,7 +63,6 @@ int vouch__pg_configured_text(const struct vouch_config *config,
 	struct vouch_program program = {
 		.argv = question_make(config, name, &question),
 		.owner = config,
-		.dies_by = SIGKILL,
 	};
 	ssize_t got = 0;
 	pid_t child;

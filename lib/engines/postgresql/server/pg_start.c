@@ -581,6 +581,7 @@ static enum vouch_error_code spawn(const struct vouch_config *config,
 		.output = log,
 		.errors = log,
 		.has_session = 1,
+		.remains = VOUCH_STAYS,
 		.is_orphan = start->is_orphan,
 		.writes_no_core = start->writes_no_core,
 	};

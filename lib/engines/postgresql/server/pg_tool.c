@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/prctl.h>
 
 #include "common/program.h"
 #include "engines/postgresql/server/server.h"
@@ -10,8 +9,6 @@
 /* A line is truncated only where it is too long for a path anyway. People see
  * its first MESSAGE_SIZE bytes. */
 enum { LINE_SIZE = VOUCH_PATH_SIZE + 1, MESSAGE_SIZE = 256 };
-
-/* --- what ends the caller ends the tool ---------------------------------------- */
 
 /* A session of its own: the tool has no terminal that it could write into or push
  * characters into, which root's shell would then read. */
@@ -34,39 +31,6 @@ static int tool_begin(const struct vouch_config *config,
 	};
 
 	return vouch__program_start(&program, child);
-}
-
-/* When the caller is killed, the kernel ends the tool, but not what the tool started:
- * pg_basebackup's second process would keep the slot for ever. So a process waits
- * for the end of a pipe that only the caller has open, and ends the tool's group. */
-static pid_t group_watch(pid_t tool, int *alive)
-{
-	int ends[2];
-	pid_t watcher;
-	sigset_t all;
-	char none;
-
-	*alive = -1;
-	if (pipe2(ends, O_CLOEXEC) != 0)
-		return -1;
-	watcher = fork();
-	if (watcher == 0) {
-		close(ends[1]);
-		/* The pipes of other threads' tools must not stay open here. */
-		(void)dup2(ends[0], STDIN_FILENO);
-		closefrom(STDERR_FILENO + 1);
-		(void)setsid();
-		/* It must outlive a pkill that is meant for the caller. */
-		(void)prctl(PR_SET_NAME, "vouch-watcher");
-		(void)sigfillset(&all);
-		(void)sigprocmask(SIG_SETMASK, &all, NULL);
-		if (read(STDIN_FILENO, &none, 1) == 0)
-			(void)kill(-tool, SIGTERM);
-		_exit(0);
-	}
-	close(ends[0]);
-	*alive = ends[1];
-	return watcher;
 }
 
 /* --- its words ------------------------------------------------------------------ */
@@ -133,8 +97,8 @@ tool_listen(const struct vouch_config *config, const char *const *argv,
 	    vouch_pg_hear *hear, void *data, struct vouch_error *error)
 {
 	struct words words = { .hear = hear, .data = data };
-	int ends[2], failure, in_time, status, alive;
-	pid_t child, watcher;
+	int ends[2], failure, in_time, status;
+	pid_t child;
 
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return vouch__error_set(error, VOUCH_E_IO,
@@ -148,11 +112,7 @@ tool_listen(const struct vouch_config *config, const char *const *argv,
 					"PostgreSQL system user: %s",
 					argv[0], strerror(failure));
 	}
-	watcher = group_watch(child, &alive);
 	in_time = words_read(ends[0], deadline, &words);
-	if (watcher > 0)
-		(void)vouch__program_end(watcher, vouch__deadline_in(0));
-	close(alive);
 	close(ends[0]);
 	/* A tool may close its output, and still not exit. */
 	status = vouch__program_end(child, deadline);

@@ -36,8 +36,6 @@ struct vouch_child {
 /* This child has the thread's open sessions, such as a promotion's claim. */
 static _Thread_local struct vouch_child *holder;
 static _Thread_local int sessions;
-/* Only a child sets this, and that child has one thread. */
-static pid_t parent;
 
 /* A sender passes its header too, so that the receiver wakes up only once. */
 static int arguments_transfer(const struct vouch_child_call *call, int link,
@@ -75,13 +73,6 @@ static void first_report(const char *text)
 static void second_report(const char *text)
 {
 	(void)vouch__parent_request(VOUCH_CHILD_REPORT, 1, text, NULL);
-}
-
-/* Linux also sends this signal when only the parent's thread has exited. */
-static void parent_check(int number)
-{
-	if (getppid() != parent)
-		_exit(number);
 }
 
 static int call_answer(const struct vouch_child_call *call)
@@ -130,10 +121,8 @@ static int call_serve(void)
 }
 
 /* The child keeps no terminal, and no descriptor but its link and its stream.
- * The lowered thread already has the user's groups. Only SIGKILL also ends a
- * suspended child, so the children of the main thread get that signal. */
-static _Noreturn void child_main(struct vouch_child_call *call, int link,
-				 pid_t caller, int end_signal)
+ * The lowered thread already has the user's groups. */
+static _Noreturn void child_main(struct vouch_child_call *call, int link)
 {
 	const struct vouch_config *config =
 		call->arguments[VOUCH_CALL_CONFIG].pointer;
@@ -141,7 +130,6 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 			     call->stream ? fileno(call->stream) : link };
 	int high[VOUCH_COUNT(kept)];
 
-	parent = caller;
 	holder = NULL;
 	vouch__signals_reset();
 	for (size_t i = 0; i < VOUCH_COUNT(kept); i++)
@@ -156,10 +144,9 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 	    setsid() < 0 || vouch__privilege_lower(config, NULL) != VOUCH_OK ||
 	    setresgid(config->gid, config->gid, config->gid) != 0 ||
 	    setresuid(config->uid, config->uid, config->uid) != 0 ||
-	    signal(SIGUSR2, parent_check) == SIG_ERR ||
-	    prctl(PR_SET_NAME, "vouch-engine") != 0 ||
-	    prctl(PR_SET_PDEATHSIG, end_signal) != 0 || getppid() != parent)
+	    prctl(PR_SET_NAME, "vouch-engine") != 0)
 		_exit(1);
+	vouch__fork_rebind();
 	if (!call->run || call_answer(call))
 		while (call_serve())
 			;
@@ -173,7 +160,6 @@ static _Noreturn void child_main(struct vouch_child_call *call, int link,
 static struct vouch_child *child_start(struct vouch_child_call *call, uid_t uid)
 {
 	struct vouch_child *child = malloc(sizeof(*child));
-	const int end_signal = gettid() == getpid() ? SIGKILL : SIGUSR2;
 	int ends[2];
 
 	if (call->has_stream && call->stream) /* that of a lost child */
@@ -186,8 +172,8 @@ static struct vouch_child *child_start(struct vouch_child_call *call, uid_t uid)
 		return NULL;
 	}
 	*child = (struct vouch_child){ getpid(), 0, uid, ends[0] };
-	if ((child->process = fork()) == 0)
-		child_main(call, ends[1], child->parent, end_signal);
+	if ((child->process = vouch__fork()) == 0)
+		child_main(call, ends[1]);
 	(void)close(ends[1]);
 	if (child->process > 0)
 		return child;
