@@ -186,21 +186,19 @@ static void server_observe(struct rejoin_run *it)
 }
 
 /* A server that refuses reads serves no client, and --method=copy needs the
- * server stopped. vouch leaves any other server alone, because it may need
- * no rejoin. */
+ * server stopped. An interrupted rejoin may have asked for the stop already.
+ * vouch leaves any other server alone, because it may need no rejoin. */
 static int is_to_stop(const struct rejoin_run *it)
 {
 	return !it->call->dry_run &&
 	       (it->facts.state == VOUCH_RUN_CLOSED ||
-		(rejoin_is_to_copy(it) &&
+		((rejoin_is_to_copy(it) || rejoin_is_away(it->config)) &&
 		 (it->facts.state == VOUCH_RUN_STANDBY ||
 		  it->facts.state == VOUCH_RUN_STARTING)));
 }
 
-static void node_observe(struct rejoin_run *it)
+static void stop_plan(struct rejoin_run *it)
 {
-	directory_observe(it);
-	server_observe(it);
 	it->runs = is_to_stop(it);
 	/* Such a server receives no WAL, so its directory does not change. */
 	if (it->runs ||
@@ -293,6 +291,42 @@ static enum vouch_error_code loss_check(struct rejoin_run *it)
 	return code;
 }
 
+/* Returns true if this node is the only primary, under the newest grant. */
+static int is_primary(struct rejoin_run *it)
+{
+	const struct vouch_config *config = it->config;
+
+	return it->facts.marker_epoch != 0 &&
+	       it->facts.marker_epoch >= it->facts.newest_epoch &&
+	       vouch__primaries_find(it->probes, config->member_count,
+				     config->member_count,
+				     &it->plan.primary) == 1 &&
+	       strcmp(rejoin_primary(it)->name, config->node) == 0;
+}
+
+/* Returns true if the last rejoin has done the work, whichever role this node
+ * has by now. No server is stopped to find that out. */
+static int is_done(struct rejoin_run *it)
+{
+	struct vouch_rejoin_facts stopped = it->facts;
+	const enum vouch_run_state state = it->facts.state;
+
+	if (!it->has_rejoined || it->facts.directory_condition != VOUCH_PRESENT)
+		return 0;
+	if (state == VOUCH_RUN_WRITABLE)
+		return is_primary(it);
+	if (!it->is_unfinished &&
+	    (rejoin_is_to_copy(it) ||
+	     (state != VOUCH_RUN_STANDBY && state != VOUCH_RUN_STARTING)))
+		return 0;
+	stopped.state = VOUCH_RUN_STOPPED;
+	if (vouch__rejoin_check(&stopped, &it->plan, VOUCH_IGNORED) == VOUCH_OK)
+		return wal_compare(it) == VOUCH_OK &&
+		       it->plan.kind == VOUCH_REJOIN_NOT_NEEDED;
+	it->plan.primary = it->config->member_count;
+	return it->is_unfinished;
+}
+
 enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 {
 	uint8_t wanted[VOUCH_NODES_MAX];
@@ -301,12 +335,19 @@ enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 	it->facts.probes = it->probes;
 	it->facts.cut_off = vouch__rejoin_was_cut_off(it->config);
 	marker_observe(it);
-	node_observe(it);
+	directory_observe(it);
+	server_observe(it);
 	VOUCH_TRY(epochs_read(it));
 	if (vouch__sites_are_known(it->config))
 		VOUCH_TRY(other_site_add(it));
 	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
 	vouch__probe_all(&it->context, wanted, it->deadline, it->probes);
+	it->is_done = is_done(it);
+	if (it->is_done) {
+		it->plan.kind = VOUCH_REJOIN_NOT_NEEDED;
+		return VOUCH_OK;
+	}
+	stop_plan(it);
 	VOUCH_TRY(vouch__rejoin_check(&it->facts, &it->plan, &it->error));
 	VOUCH_TRY(vouch__successor_rule_out(
 		&it->context, rejoin_primary(it)->name, &it->error));

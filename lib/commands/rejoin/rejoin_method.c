@@ -4,6 +4,7 @@
 #include "commands/rejoin/rejoin_run.h"
 #include "common/crc32c.h"
 #include "common/json.h"
+#include "common/os/paths.h"
 #include "storage/state_file.h"
 
 /* --- the copy for --keep -------------------------------------------------- */
@@ -35,6 +36,10 @@ int rejoin_is_to_keep(const struct rejoin_run *it)
 
 	return it->options->keep &&
 	       it->facts.directory_condition != VOUCH_ABSENT &&
+	       /* An interrupted rejoin made its copy before it changed a file.
+		*/
+	       (it->facts.cut_off == VOUCH_NO ||
+		vouch__path_find(it->options->keep) != 0) &&
 	       !(pair_identify(it, id) &&
 		 vouch__state_names(it->config, VOUCH_FILE_REJOIN_KEPT,
 				    LONG_MAX, "id", id));
@@ -82,7 +87,9 @@ static enum vouch_error_code program_choose(struct rejoin_run *it)
 			      it->plan.fork_timeline, it->plan.fork_lsn,
 			      it->deadline, &why) == VOUCH_YES;
 	it->rewind = can && !rejoin_is_to_copy(it);
-	if (!it->rewind && strcmp(method, "rewind") == 0)
+	/* Only a re-clone completes a rewind that was interrupted in place. */
+	if (!it->rewind && strcmp(method, "rewind") == 0 &&
+	    it->facts.cut_off == VOUCH_NO)
 		return VOUCH_FAIL(
 			it, STATE,
 			"pg_rewind cannot be used: %s. To re-clone the node, "

@@ -510,8 +510,22 @@ static void not_needed_say(const struct rejoin_run *it,
 			   struct vouch_summary *summary)
 {
 	const char *node = it->config->node;
-	const char *primary = rejoin_primary(it)->name;
+	const char *primary = rejoin_source(it);
 
+	if (it->is_done && it->facts.state == VOUCH_RUN_WRITABLE) {
+		vouch__summary_say(summary, "",
+				   "%s has already rejoined, and is the "
+				   "primary now. Nothing was changed.",
+				   node);
+		return;
+	}
+	if (it->is_done && it->is_unfinished) {
+		vouch__summary_say(
+			summary, "",
+			"%s has already rejoined, and PostgreSQL can start.",
+			node);
+		return;
+	}
 	vouch__summary_say(summary, "",
 			   "%s has not diverged, and has nothing to discard. "
 			   "Nothing was changed.",
@@ -531,7 +545,9 @@ static void done_say(const struct rejoin_run *it, struct vouch_summary *summary)
 {
 	const struct vouch_config *config = it->config;
 	const char *node = config->node;
-	const char *primary = rejoin_source(it);
+	/* The source of a resumed swap may have another role by now. */
+	const char *primary =
+		it->is_resumed ? "the primary" : rejoin_source(it);
 
 	if (rejoin_is_away(config)) {
 		vouch__summary_say(summary, "",

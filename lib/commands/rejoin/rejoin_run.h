@@ -46,9 +46,12 @@ struct rejoin_run {
 	int restores; /* a re-clone tries clone_command first */
 	int follows_site;	       /* the primary is at the other site */
 	struct vouch_rejoin_swap swap; /* major is 0 until it is on record */
-	int is_resumed;	  /* an earlier run has completed the new directory */
-	int has_begun;	  /* the plan was confirmed */
-	int discards_wal; /* there is no room to save the unarchived WAL */
+	int is_resumed;	   /* an earlier run has completed the new directory */
+	int has_rejoined;  /* the last rejoin has replaced the directory */
+	int is_unfinished; /* ... but has not let the server start */
+	int is_done;	   /* that rejoin has left nothing to replace */
+	int has_begun;	   /* the plan was confirmed */
+	int discards_wal;  /* there is no room to save the unarchived WAL */
 	struct impact impact;
 	struct vouch_inventory layout; /* what is kept of the directory */
 	char how[VOUCH_TEXT_SIZE];
@@ -65,9 +68,12 @@ rejoin_primary(const struct rejoin_run *it)
 	return &it->config->members[it->plan.primary];
 }
 
-/* A resumed swap has no plan, and its primary may no longer be a member. */
+/* A resumed swap has no plan, and its primary may no longer be a member. A
+ * rejoin that is done may have found no primary, and the result is NULL. */
 static inline const char *rejoin_source(const struct rejoin_run *it)
 {
+	if (it->plan.primary == it->config->member_count)
+		return NULL;
 	return it->is_resumed ? it->swap.primary : rejoin_primary(it)->name;
 }
 

@@ -244,6 +244,14 @@ static enum vouch_error_code begin(void *state)
 	return layout_finish(it->config, &it->error);
 }
 
+static enum vouch_error_code leftovers_remove(struct rejoin_run *it)
+{
+	VOUCH_TRY(draft_work(it, it->admin->draft_remove, &it->error));
+	VOUCH_TRY(vouch__state_forget(it->config, VOUCH_FILE_REJOIN_KEPT,
+				      &it->error));
+	return layout_finish(it->config, &it->error);
+}
+
 static enum vouch_error_code finish(void *state)
 {
 	struct rejoin_run *it = state;
@@ -258,10 +266,7 @@ static enum vouch_error_code finish(void *state)
 		rejoin_policy_record(it);
 	vouch__call_changed(it->call, "%s can replicate from %s again.",
 			    it->config->node, rejoin_source(it));
-	VOUCH_TRY(draft_work(it, it->admin->draft_remove, &it->error));
-	VOUCH_TRY(vouch__state_forget(it->config, VOUCH_FILE_REJOIN_KEPT,
-				      &it->error));
-	return layout_finish(it->config, &it->error);
+	return leftovers_remove(it);
 }
 
 static enum vouch_error_code confirm(void *state)
@@ -399,24 +404,6 @@ static enum vouch_error_code replace(struct rejoin_run *it)
 		       : code;
 }
 
-static enum vouch_error_code rejoin(struct rejoin_run *it)
-{
-	VOUCH_TRY(rejoin_clone_name(it));
-	if (vouch__rejoin_swap_read(it->config, &it->swap) == VOUCH_YES)
-		return swap_resume(it);
-	VOUCH_TRY(rejoin_facts_read(it));
-	/* Only the operator knows if the primary lacks WAL that this node
-	 * needs. */
-	it->behind = it->plan.kind == VOUCH_REJOIN_NOT_NEEDED &&
-		     rejoin_is_to_copy(it);
-	if (it->behind)
-		it->plan.kind = VOUCH_REJOIN_COPY;
-	if (it->plan.kind != VOUCH_REJOIN_NOT_NEEDED)
-		VOUCH_TRY(replace(it));
-	rejoin_result_set(it);
-	return VOUCH_OK;
-}
-
 /* Without a ban, Pacemaker may have tried to start the server during the
  * rejoin. That failure would keep the server stopped. */
 static int has_failures(struct rejoin_run *it)
@@ -434,6 +421,49 @@ static int has_failures(struct rejoin_run *it)
 	return 0;
 }
 
+/* The new directory gets its incarnation at its first start. */
+static void last_rejoin_read(struct rejoin_run *it)
+{
+	const struct vouch_config *config = it->config;
+	VOUCH_OWNED_JSON(record) = NULL;
+
+	it->has_rejoined =
+		vouch__rejoin_was_cut_off(config) == VOUCH_NO &&
+		vouch__journal_find(it->context.journal, VOUCH_RECORD_REJOIN,
+				    "step", "end", &record,
+				    VOUCH_IGNORED) == VOUCH_OK;
+	it->is_unfinished =
+		it->has_rejoined &&
+		vouch__state_is_there(config, VOUCH_FILE_INCARNATION) ==
+			VOUCH_NO &&
+		(rejoin_is_away(config) || layout_is_pending(config) ||
+		 has_failures(it));
+}
+
+static enum vouch_error_code rejoin(struct rejoin_run *it)
+{
+	VOUCH_TRY(rejoin_clone_name(it));
+	if (vouch__rejoin_swap_read(it->config, &it->swap) == VOUCH_YES)
+		return swap_resume(it);
+	last_rejoin_read(it);
+	VOUCH_TRY(rejoin_facts_read(it));
+	/* Only the operator knows if the primary lacks WAL that this node
+	 * needs. */
+	it->behind = it->plan.kind == VOUCH_REJOIN_NOT_NEEDED &&
+		     rejoin_is_to_copy(it) && !it->is_done;
+	if (it->behind)
+		it->plan.kind = VOUCH_REJOIN_COPY;
+	if (it->plan.kind != VOUCH_REJOIN_NOT_NEEDED) {
+		VOUCH_TRY(replace(it));
+	} else if (!it->call->dry_run) {
+		VOUCH_TRY(it->admin->places_read(it->config, &it->places,
+						 &it->error));
+		VOUCH_TRY(leftovers_remove(it));
+	}
+	rejoin_result_set(it);
+	return VOUCH_OK;
+}
+
 /* The ban stays while the data directory is incomplete. The next rejoin
  * lifts it. */
 static enum vouch_error_code server_return(struct rejoin_run *it,
@@ -445,7 +475,9 @@ static enum vouch_error_code server_return(struct rejoin_run *it,
 	if (it->call->dry_run ||
 	    vouch__rejoin_was_cut_off(config) != VOUCH_NO ||
 	    !(rejoin_is_away(config) ||
-	      (code == VOUCH_OK && it->plan.kind != VOUCH_REJOIN_NOT_NEEDED &&
+	      (code == VOUCH_OK &&
+	       (it->plan.kind != VOUCH_REJOIN_NOT_NEEDED ||
+		it->is_unfinished) &&
 	       has_failures(it))))
 		return code;
 	if (rejoin_give_back(&it->context, vouch__deadline_in(REJOIN_QUERY_MS),
