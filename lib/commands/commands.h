@@ -72,8 +72,9 @@ struct vouch_contract_options {
 };
 
 struct vouch_contract_result {
-	int is_reported;	  /* the summary describes `terms` */
-	struct vouch_terms terms; /* in force now */
+	int is_reported;	       /* the summary describes `terms` */
+	struct vouch_terms terms;      /* in force now */
+	char primary[VOUCH_NAME_SIZE]; /* empty: this node */
 	int is_unchanged, is_aborted;
 	int has_failed; /* the error comes from the change of the contract */
 };

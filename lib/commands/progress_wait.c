@@ -2,7 +2,15 @@
 /* This file extends a command's wait while Pacemaker makes progress. */
 #include "commands/progress_wait.h"
 
-enum { CHECKS_PER_LIMIT = 4, LIMITS_MAX = 10, QUERY_MS = 30000 };
+#include <time.h>
+
+enum {
+	CHECKS_PER_LIMIT = 4,
+	LIMITS_MAX = 10,
+	QUERY_MS = 30000,
+	SETTLE_MS = 120000,
+	BETWEEN_ACTIONS_S = 10,
+};
 
 struct vouch_progress_wait
 vouch__progress_wait_begin(const struct vouch_call *call,
@@ -23,17 +31,22 @@ vouch__progress_wait_begin(const struct vouch_call *call,
 	};
 }
 
+static int resource_read(const struct vouch_context *context,
+			 struct vouch_resource_state *state)
+{
+	return context->cluster && context->cluster_ops->resource_observe &&
+	       VOUCH_MANAGER(context, resource_observe,
+			     vouch__deadline_in(QUERY_MS), state,
+			     VOUCH_IGNORED) == VOUCH_OK;
+}
+
 /* A failed query is no progress. The caller reports what it has waited for. */
 static int has_progressed(struct vouch_progress_wait *wait)
 {
 	VOUCH_LOCAL(struct vouch_resource_state, state);
-	const struct vouch_context *context = wait->context;
 	int has_completed;
 
-	if (!context->cluster || !context->cluster_ops->resource_observe ||
-	    VOUCH_MANAGER(context, resource_observe,
-			  vouch__deadline_in(QUERY_MS), state,
-			  VOUCH_IGNORED) != VOUCH_OK)
+	if (!resource_read(wait->context, state))
 		return 0;
 	has_completed = wait->has_checked && state->done_s != wait->done_s;
 	wait->done_s = state->done_s;
@@ -54,4 +67,39 @@ int vouch__progress_wait(struct vouch_progress_wait *wait, int pause_ms)
 			vouch__deadline_in(wait->limit_ms / CHECKS_PER_LIMIT);
 	}
 	return vouch__wait(wait->deadline, pause_ms);
+}
+
+int vouch__pacemaker_is_busy(const struct vouch_context *context)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, state);
+
+	return resource_read(context, state) &&
+	       (state->is_pending ||
+		llabs((int64_t)state->done_s - time(NULL)) < BETWEEN_ACTIONS_S);
+}
+
+/* A promotion is complete once the row of its epoch is in the WAL. */
+uint32_t vouch__primary_settle(const struct vouch_call *call,
+			       struct vouch_context *context,
+			       struct vouch_probe probes[VOUCH_NODES_MAX])
+{
+	const struct vouch_deadline patience =
+		vouch__call_deadline(call, SETTLE_MS);
+
+	for (int round = 0;; round++) {
+		uint32_t primary;
+
+		members_ask(context, vouch__deadline_in(QUERY_MS), probes);
+		primary = members_primary(context->config, probes);
+		if ((primary < context->config->member_count &&
+		     probes[primary].epoch_timeline ==
+			     probes[primary].timeline) ||
+		    !vouch__pacemaker_is_busy(context) ||
+		    !vouch__wait(patience, VOUCH_POLL_MS))
+			return primary;
+		if (round == 0)
+			vouch__call_progress(
+				call,
+				"waiting for Pacemaker to promote a node");
+	}
 }

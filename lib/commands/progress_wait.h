@@ -28,4 +28,14 @@ vouch__progress_wait_begin(const struct vouch_call *call,
 /* Like vouch__wait(): pauses, or returns false if the time is over. */
 int vouch__progress_wait(struct vouch_progress_wait *wait, int pause_ms);
 
+/* Returns true if an operation on the resource is running, or has just ended,
+ * so that another one may follow. */
+int vouch__pacemaker_is_busy(const struct vouch_context *context);
+/* Queries the members, and returns the primary like members_primary(). While
+ * there is none and Pacemaker is busy, it waits: an interrupted command may
+ * have requested a switchover or a restart. */
+uint32_t vouch__primary_settle(const struct vouch_call *call,
+			       struct vouch_context *context,
+			       struct vouch_probe probes[VOUCH_NODES_MAX]);
+
 #endif

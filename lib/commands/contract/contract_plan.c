@@ -3,6 +3,9 @@
  * describes the change. authority/contract.h judges the facts. */
 #include "commands/contract/contract_setting.h"
 #include "authority/policy.h"
+#include "commands/progress_wait.h"
+#include "records/authority/amendment.h"
+#include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
 
 enum { CONNECTS_MS = 30000 };
@@ -74,6 +77,54 @@ enum vouch_error_code contract_wanted_parse(struct contract_setting *it)
 	if (options->members)
 		VOUCH_TRY(members_parse(&all, options->members, terms, error));
 	return vouch__terms_check(&all, terms, error);
+}
+
+/* --- another primary ------------------------------------------------------ */
+
+enum vouch_error_code contract_other_primary_find(
+	const struct vouch_call *call, struct vouch_context *context,
+	struct vouch_cluster_grant *grant, struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_config *config = context->config;
+	const struct vouch_cluster_grant *last;
+	struct vouch_local local;
+
+	grant->epoch = 0;
+	if (!context->cluster ||
+	    (context->engine->local_observe(
+		     config, vouch__deadline_in(CONNECTS_MS), &local,
+		     VOUCH_IGNORED) == VOUCH_OK &&
+	     local.state == VOUCH_RUN_WRITABLE &&
+	     vouch__holds_authority(config, &local)))
+		return VOUCH_OK;
+	(void)vouch__primary_settle(call, context, probes);
+	VOUCH_TRY(vouch__granted_read(context, vouch__deadline_in(CONNECTS_MS),
+				      granted, error));
+	VOUCH_TRY(granted->cluster);
+	last = VOUCH_LAST_GRANT(granted, HAPPENED);
+	if (last && strcmp(last->holder, config->node) != 0)
+		*grant = *last;
+	return VOUCH_OK;
+}
+
+enum vouch_error_code
+contract_elsewhere_end(const struct vouch_cluster_grant *grant, int is_done,
+		       struct vouch_contract_result *result,
+		       struct vouch_error *error)
+{
+	result->has_failed = !is_done || vouch__amendment_is_pending(grant);
+	if (result->has_failed)
+		return vouch__error_set(
+			error, VOUCH_E_STATE,
+			"only the primary can make this change (P6-A3). Run "
+			"this command on the primary, %s",
+			grant->holder);
+	vouch__grant_terms(grant, &result->terms);
+	VOUCH_COPY(result->primary, grant->holder);
+	result->is_unchanged = 1;
+	return VOUCH_OK;
 }
 
 /* --- the facts ------------------------------------------------------------ */
@@ -340,7 +391,8 @@ void contract_result_say(struct vouch_call *call,
 			 struct vouch_contract_result *result)
 {
 	struct vouch_summary *summary = &call->summary;
-	const char *node = call->config.node;
+	const char *node =
+		result->primary[0] ? result->primary : call->config.node;
 	char phrase[VOUCH_PHRASE_SIZE];
 
 	result->is_reported = 1;

@@ -16,7 +16,9 @@
 #include "commands/contract/contract_setting.h"
 #include "commands/progress_wait.h"
 #include "common/descriptor.h"
+#include "common/json.h"
 #include "engines/engine_admin.h"
+#include "records/authority/amendment.h"
 #include "storage/state_file.h"
 
 enum { WAIT_MS = 120000, SETTLE_MS = 20000, INFORM_MS = 20000, PAUSE_MS = 200 };
@@ -416,14 +418,60 @@ static const struct vouch_procedure cancellation = { .steps = abort_steps };
 
 /* --- the command ---------------------------------------------------------- */
 
-static enum vouch_error_code run(struct contract_setting *it)
+/* Each primary leaves itself out of its contract. A contract that a policy has
+ * changed is not the operator's. */
+static int is_granted(const struct contract_setting *it,
+		      const struct vouch_cluster_grant *grant)
 {
+	struct vouch_terms granted;
+
+	vouch__grant_terms(grant, &granted);
+	VOUCH_EACH (name, granted.members, granted.member_count)
+		if (strcmp(*name, it->config->node) == 0)
+			VOUCH_COPY(*name, grant->holder);
+	return !it->facts.abort && grant->amendment.full_k == 0 &&
+	       grant->amendment.revoked[0] == '\0' &&
+	       vouch__terms_equal(&granted, &it->facts.wanted);
+}
+
+/* Returns true if this node has begun a change with a restart, and has not
+ * recorded its end. */
+static int was_interrupted(const struct contract_setting *it)
+{
+	VOUCH_OWNED_JSON(record) = NULL;
+
+	return !it->call->dry_run &&
+	       vouch__journal_find(it->context.journal, VOUCH_RECORD_CONTRACT,
+				   NULL, NULL, &record,
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       vouch__starts_with(vouch__json_text(record, "step"),
+				  "announced");
+}
+
+static enum vouch_error_code run(struct contract_setting *it,
+				 struct vouch_contract_result *result)
+{
+	VOUCH_LOCAL(struct vouch_cluster_grant, grant);
+
 	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	if (!it->facts.abort)
 		VOUCH_TRY(contract_wanted_parse(it));
+	VOUCH_TRY(contract_other_primary_find(it->call, &it->context, grant,
+					      &it->error));
+	if (grant->epoch != 0) {
+		VOUCH_TRY(contract_elsewhere_end(grant, is_granted(it, grant),
+						 result, &it->error));
+		if (!was_interrupted(it))
+			return VOUCH_OK;
+		contract_restart_forget(it);
+		return contract_journal(it, "confirmed", &result->terms);
+	}
+	it->deadline = vouch__call_deadline(it->call, WAIT_MS);
 	VOUCH_TRY(facts_lock(it));
 	if (it->step == VOUCH_CHANGE_NOTHING)
-		return VOUCH_OK;
+		return was_interrupted(it) && record_await(it) == VOUCH_OK
+			       ? finish(it)
+			       : VOUCH_OK;
 	it->steps.is_confirmed = it->facts.abort;
 	if (it->facts.is_live)
 		return vouch__steps_run(&it->steps, &live_change, it);
@@ -455,16 +503,17 @@ enum vouch_error_code contract_set(struct vouch_call *call,
 	code = vouch__call_context_open(call, &it->context, 1, it->deadline,
 					&it->error);
 	if (code == VOUCH_OK)
-		code = run(it);
+		code = run(it, result);
 	unlock(it);
 	vouch__context_close(&it->context);
 	impact_free(&it->impact);
-	*result = (struct vouch_contract_result){
-		.terms = *final_terms(it),
-		.is_unchanged = it->step == VOUCH_CHANGE_NOTHING,
-		.is_aborted = options->abort,
-		.has_failed = code != VOUCH_OK
-	};
+	if (result->primary[0] == '\0')
+		*result = (struct vouch_contract_result){
+			.terms = *final_terms(it),
+			.is_unchanged = it->step == VOUCH_CHANGE_NOTHING,
+			.is_aborted = options->abort,
+			.has_failed = code != VOUCH_OK
+		};
 	*error = it->error;
 	return code;
 }

@@ -77,6 +77,17 @@ contract_live_by_policy(struct contract_setting *it, enum vouch_claim_kind kind,
 
 VOUCH_MUST_CHECK enum vouch_error_code
 contract_k_parse(const char *text, int *k, struct vouch_error *error);
+/* Reads the grant of another node that is the primary. Otherwise the epoch is
+ * 0. A restart that an interrupted change has requested is awaited. */
+VOUCH_MUST_CHECK enum vouch_error_code contract_other_primary_find(
+	const struct vouch_call *call, struct vouch_context *context,
+	struct vouch_cluster_grant *grant, struct vouch_error *error);
+/* With `is_done`, reports the contract of that grant as the result. Otherwise
+ * it refuses, and names the primary. */
+VOUCH_MUST_CHECK enum vouch_error_code
+contract_elsewhere_end(const struct vouch_cluster_grant *grant, int is_done,
+		       struct vouch_contract_result *result,
+		       struct vouch_error *error);
 /* Fills facts.wanted from the options. */
 VOUCH_MUST_CHECK enum vouch_error_code
 contract_wanted_parse(struct contract_setting *it);

@@ -22,6 +22,7 @@
 #include "common/os/ping.h"
 #include "common/privilege.h"
 #include "engines/engine_admin.h"
+#include "records/authority/amendment.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/member_lists.h"
 #include "records/peers/testimony.h"
@@ -74,6 +75,11 @@ static enum vouch_error_code cluster_open(struct change *it)
 				 "configuration file in " VOUCH_SYSCONFDIR
 				 " on each node",
 				 it->config->name);
+}
+
+static int is_own(const struct change *it)
+{
+	return strcmp(it->member.name, it->config->node) == 0;
 }
 
 /* --- the member list ------------------------------------------------------ */
@@ -258,7 +264,8 @@ static enum vouch_error_code terms_choose(struct change *it)
 	VOUCH_EACH (name, now.members, now.member_count)
 		if (it->stays || strcmp(*name, it->member.name) != 0)
 			(void)vouch__terms_add(terms, *name);
-	if (it->stays && !vouch__terms_has(terms, it->member.name))
+	if (it->stays && !is_own(it) &&
+	    !vouch__terms_has(terms, it->member.name))
 		(void)vouch__terms_add(terms, it->member.name);
 	terms->k = k_choose(vouch__policy_full_k(config),
 			    (int)now.member_count + 1,
@@ -412,6 +419,13 @@ static enum vouch_error_code start(struct change *it)
 	return ban_set(it, 0);
 }
 
+/* The node may have become the primary since an interrupted command. */
+static int await_is_due(struct change *it, char *text)
+{
+	(void)text;
+	return !is_own(it);
+}
+
 /* The primary's agent registers the standby once it is streaming. */
 static enum vouch_error_code standby_await(struct change *it)
 {
@@ -439,6 +453,7 @@ static const struct vouch_step add_steps[] = {
 	VOUCH_FIXED_STEP("start", start, "starting the new member",
 			 "Let Pacemaker start its server."),
 	{ .name = "await",
+	  .is_due = await_is_due,
 	  .run = standby_await,
 	  .label = "waiting for the new member to run as a standby",
 	  .text = "Wait until the server runs as a standby.",
@@ -656,7 +671,7 @@ static enum vouch_error_code leaver_check(struct change *it)
 {
 	const struct vouch_config *config = it->config;
 
-	if (strcmp(it->member.name, config->node) == 0)
+	if (is_own(it))
 		return members_elsewhere(&it->context, it->deadline,
 					 &it->error);
 	VOUCH_TRY(terms_choose(it));
@@ -774,8 +789,11 @@ static enum vouch_error_code member_remove(struct change *it)
 			summary, "",
 			"%s is not a member of %s. Nothing was changed.",
 			it->member.name, it->config->name);
-		/* An earlier run may have left the slot. */
-		return it->call->dry_run ? VOUCH_OK : slot_drop(it);
+		if (it->call->dry_run)
+			return VOUCH_OK;
+		/* An earlier run may have left its record, or the slot. */
+		VOUCH_TRY(removal_name(it, 0));
+		return slot_drop(it);
 	}
 	/* For a node that is on no list, only the contract asks a question. */
 	it->steps.is_confirmed = !it->is_listed;
@@ -814,8 +832,43 @@ static enum vouch_error_code member_move(struct change *it)
 
 /* --- the command ---------------------------------------------------------- */
 
+static int is_in_contract(const struct change *it,
+			  const struct vouch_cluster_grant *grant)
+{
+	const char *name = it->member.name;
+	struct vouch_terms terms;
+
+	vouch__grant_terms(grant, &terms);
+	return strcmp(grant->holder, name) == 0 ||
+	       vouch__terms_has(&terms, name) ||
+	       vouch__list_has(grant->amendment.revoked, " ", name);
+}
+
+/* Another node is the primary, so this node can only find the work done. */
+static enum vouch_error_code
+elsewhere_end(struct change *it, const struct vouch_cluster_grant *grant)
+{
+	int k = grant->k;
+
+	if (it->k)
+		VOUCH_TRY(contract_k_parse(it->k, &k, &it->error));
+	VOUCH_TRY(contract_elsewhere_end(
+		grant,
+		k == grant->k && it->is_listed == it->stays &&
+			it->is_granted == it->stays &&
+			is_in_contract(it, grant) == it->stays &&
+			(!it->stays || has_address(&it->present, &it->member)),
+		it->result, &it->error));
+	vouch__summary_say(&it->call->summary, "",
+			   "%s is %s a member of %s. Nothing was changed.",
+			   it->member.name, it->stays ? "already" : "not",
+			   it->config->name);
+	return it->call->dry_run ? VOUCH_OK : addition_end(it);
+}
+
 static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 {
+	VOUCH_LOCAL(struct vouch_cluster_grant, other);
 	const struct vouch_member *member =
 		vouch__listed_member(it->config, it->member.name);
 	struct vouch_member_lists lists;
@@ -829,6 +882,10 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 	it->stays = verb != VOUCH_MEMBER_REMOVE;
 	if (verb == VOUCH_MEMBER_MOVE)
 		return member_move(it);
+	if (verb != VOUCH_MEMBER_COMPLETE)
+		VOUCH_TRY(contract_other_primary_find(it->call, &it->context,
+						      other, &it->error));
+	it->deadline = vouch__deadline_in(QUERY_MS);
 	VOUCH_TRY(vouch__member_lists_read(&it->context, NULL, it->deadline,
 					   &lists, NULL, &it->error));
 	vouch__list_add(id, it->member.name);
@@ -843,6 +900,8 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 		it->member = *member;
 	else if (it->member.host[0] == '\0' && it->stays)
 		VOUCH_TRY(address_choose(it));
+	if (other->epoch != 0 && (it->stays || !is_own(it)))
+		return elsewhere_end(it, other);
 	it->is_live = can_be_live(it);
 	if (verb == VOUCH_MEMBER_INVITE &&
 	    (terms_choose(it) != VOUCH_OK || !has_joined(it))) {

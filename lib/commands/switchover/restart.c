@@ -226,8 +226,8 @@ static enum vouch_error_code cluster_check(struct restart *it)
 		return cluster_is_silent(it->config, &it->error);
 	VOUCH_TRY(
 		cluster_is_acting(&it->context, it->wait.deadline, &it->error));
-	members_ask(&it->context, it->wait.deadline, it->probes);
-	it->primary = members_primary(it->config, it->probes);
+	it->primary = vouch__primary_settle(it->call, &it->context, it->probes);
+	time_begin(it);
 	/* Without a standby, only a restart frees a waiting commit's locks. */
 	it->is_locked =
 		it->primary == it->config->member_count &&
@@ -357,9 +357,9 @@ static enum vouch_error_code prepare(void *state)
 	return VOUCH_OK;
 }
 
-static enum vouch_error_code request_log(void *state)
+static enum vouch_error_code begin(void *state)
 {
-	const struct restart *it = state;
+	struct restart *it = state;
 	const struct vouch_log_field fields[] = {
 		{ "VOUCH_OPERATOR", it->config->operator_name },
 		{ "VOUCH_WHY", it->call->reason },
@@ -370,7 +370,10 @@ static enum vouch_error_code request_log(void *state)
 		    it->config->operator_name, it->config->name,
 		    it->call->reason[0] ? ": " : "", it->call->reason);
 	vouch__log_fields(text, fields, VOUCH_COUNT(fields));
-	return VOUCH_OK;
+	/* An interrupted command may have left the request for its switchover.
+	 */
+	return VOUCH_CLUSTER(it, primary_want, vouch__deadline_in(WAIT_MS / 4),
+			     name_of(it, it->primary), 0);
 }
 
 /* --- one server ----------------------------------------------------------- */
@@ -694,6 +697,20 @@ static int primary_is_due(void *state, char *text)
 			       name_of(it, it->first_primary));
 }
 
+/* An interrupted command may have reported a failure of that server. */
+static int is_reported(struct restart *it, uint32_t i)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, state);
+
+	if (VOUCH_CLUSTER(it, resource_observe, it->wait.deadline, state) !=
+	    VOUCH_OK)
+		return 0;
+	VOUCH_EACH (node, state->nodes, state->count)
+		if (strcmp(node->name, name_of(it, i)) == 0)
+			return strcmp(node->action, "asyncmon") == 0;
+	return 0;
+}
+
 /* A switchover also succeeds if the former primary cannot restart. */
 static enum vouch_error_code former_await(struct restart *it)
 {
@@ -702,7 +719,13 @@ static enum vouch_error_code former_await(struct restart *it)
 	ended_at(it, it->first_primary);
 	VOUCH_TRY(vouch__call_context_open(it->call, &it->context, 0,
 					   it->wait.deadline, &it->error));
-	return new_run_await(it, it->first_primary, 0);
+	VOUCH_TRY(new_run_await(it, it->first_primary, 0));
+	if (is_reported(it, it->first_primary)) {
+		VOUCH_TRY(record_await(it, it->first_primary,
+				       has_start_completed));
+		failure_forget(it, it->first_primary);
+	}
+	return VOUCH_OK;
 }
 
 static enum vouch_error_code primary_restart(void *state)
@@ -755,7 +778,7 @@ static const struct vouch_procedure procedure = {
 	.runs_hooks = 1,
 	.prepare = prepare,
 	.introduce = introduce,
-	.begin = request_log,
+	.begin = begin,
 	.verify = verify,
 };
 

@@ -11,6 +11,7 @@
 #include "authority/receipts.h"
 #include "commands/commands.h"
 #include "commands/members.h"
+#include "commands/progress_wait.h"
 #include "commands/steps.h"
 #include "common/hooks.h"
 #include "common/json.h"
@@ -46,6 +47,7 @@ struct switchover {
 	uint32_t to_at, from_at;
 	uint64_t epoch;	  /* before the switchover */
 	int is_requested; /* Pacemaker may have a request to withdraw */
+	int has_ban;	  /* ... and a ban of the former primary */
 	/* The standbys receive no WAL, so no seal would reach them. */
 	int is_unreached;
 	int refused, changed;
@@ -234,9 +236,9 @@ static enum vouch_error_code members_check(struct switchover *it)
 {
 	const struct vouch_config *config = it->config;
 
-	members_ask(&it->context, it->deadline, it->probes);
-	it->from_at = members_primary(config, it->probes);
-	if (target_stays_cut_off(it)) {
+	it->from_at = vouch__primary_settle(it->call, &it->context, it->probes);
+	deadlines_set(it);
+	if (it->from_at != it->to_at && target_stays_cut_off(it)) {
 		VOUCH_TRY(unreached_check(it));
 		VOUCH_TRY(hold_check(it));
 	}
@@ -596,7 +598,7 @@ static enum vouch_error_code request(void *state)
 	vouch__call_changed(it->call, "%s is still the primary.", it->from);
 	it->is_requested = 1;
 	/* Only a stopped server is excluded without its response (P6-A1). */
-	it->stopped = it->is_unreached;
+	it->stopped = it->has_ban = it->is_unreached;
 	if (it->is_unreached) {
 		VOUCH_TRY(VOUCH_CLUSTER(it, primary_ban, it->deadline, it->from,
 					vouch__deadline_left_ms(it->deadline)));
@@ -712,9 +714,9 @@ static void request_withdraw(struct switchover *it)
 	struct vouch_error error = { 0 };
 
 	it->is_requested = 0;
-	if (it->is_unreached && it->context.cluster_ops->primary_ban(
-					it->context.cluster, it->end, it->from,
-					0, &error) != VOUCH_OK)
+	if (it->has_ban && it->context.cluster_ops->primary_ban(
+				   it->context.cluster, it->end, it->from, 0,
+				   &error) != VOUCH_OK)
 		vouch__call_progress(it->call, "%s", error.text);
 	if (it->context.cluster_ops->primary_want(it->context.cluster, it->end,
 						  it->to, 0,
@@ -860,9 +862,34 @@ static const struct vouch_procedure procedure = {
 
 /* --- the command ---------------------------------------------------------- */
 
+/* The request of an interrupted command may take effect during the checks. */
+static int has_moved_meanwhile(struct switchover *it)
+{
+	if (!it->from || it->call->has_changed || it->is_unreached ||
+	    vouch__primary_settle(it->call, &it->context, it->probes) !=
+		    it->to_at)
+		return 0;
+	deadlines_set(it);
+	it->from_at = it->to_at;
+	return 1;
+}
+
+/* An interrupted command may have banned a primary that no standby reached. */
+static int has_former_ban(struct switchover *it)
+{
+	VOUCH_LOCAL(struct vouch_resource_state, resource);
+
+	if (VOUCH_CLUSTER(it, resource_observe, it->end, resource) != VOUCH_OK)
+		return 0;
+	VOUCH_EACH (node, resource->nodes, resource->count)
+		if (node->gives_way && strcmp(node->name, it->to) == 0)
+			return 0;
+	return 1;
+}
+
 static enum vouch_error_code run(struct switchover *it)
 {
-	enum vouch_error_code code = VOUCH_OK;
+	enum vouch_error_code code;
 
 	if (!it->context.cluster_ops)
 		return VOUCH_FAIL(
@@ -875,12 +902,19 @@ static enum vouch_error_code run(struct switchover *it)
 		return cluster_is_silent(it->config, &it->error);
 	VOUCH_TRY(target_find(it));
 	VOUCH_TRY(cluster_is_acting(&it->context, it->deadline, &it->error));
-	VOUCH_TRY(members_check(it));
-	/* A command that was killed may have left its request. */
-	if (it->from_at == it->to_at)
-		it->is_requested = !it->call->dry_run;
-	else
+	code = members_check(it);
+	if (code == VOUCH_OK && it->from_at != it->to_at)
 		code = vouch__steps_run(&it->steps, &procedure, it);
+	if (code != VOUCH_OK && has_moved_meanwhile(it))
+		code = VOUCH_OK;
+	/* An interrupted command may have left its request, which has been
+	 * fulfilled, or whose target is lost. */
+	if (!it->call->dry_run && !it->call->has_changed &&
+	    (it->from_at == it->to_at ||
+	     it->probes[it->to_at].condition != VOUCH_PRESENT)) {
+		it->is_requested = 1;
+		it->has_ban = it->from_at == it->to_at && has_former_ban(it);
+	}
 	if (it->is_requested)
 		request_withdraw(it);
 	return code;

@@ -445,30 +445,26 @@ enum vouch_error_code vouch__pacemaker_node_bar(struct vouch_cluster *cluster,
 
 /* --- a switchover --------------------------------------------------------- */
 
-/* The constraint expires by itself, because its program may be interrupted.
- * With `lasts_ms` 0 it is removed. */
-static enum vouch_error_code prefer(const struct vouch_cluster *cluster,
-				    const char *node, long lasts_ms,
-				    struct vouch_deadline deadline,
-				    struct vouch_error *error)
+/* Removes only a move to that node that expires. An operator's bans and
+ * permanent moves stay, unlike with --clear. */
+static enum vouch_error_code withdraw_work(const void *input, void *output,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
 {
-	const struct command move = {
-		"requesting a switchover",
-		"could not create the constraint for the new primary",
-		"--move",
-		.is_for_clone = 1,
-		.node = node,
-		.lasts_s = lasts_ms / 1000 + 1,
-	};
-	/* Without a node, this would also remove an operator's bans. */
-	const struct command clear = {
-		move.what,    "could not remove the switchover constraint",
-		"--clear",    .is_for_clone = 1,
-		.node = node,
-	};
+	const struct command *command = input;
+	struct target target = { 0 };
+	char path[4 * VOUCH_RESOURCE_ID_SIZE];
 
-	return command_run(cluster, lasts_ms == 0 ? clear : move, deadline,
-			   error);
+	(void)output;
+	VOUCH_TRY(vouch__cib_ask_once(clone_read, command->cluster, &target,
+				      deadline, error));
+	VOUCH_TRY(VOUCH_BUILD(path, error,
+			      "//rsc_location[@id='cli-prefer-%s']"
+			      "[rule[date_expression]/expression/@value='%s']",
+			      target.id, command->node));
+	return vouch__cluster_tool_run_accepting(
+		VOUCH_LIST(VOUCH_CIBADMIN, "--delete", "--xpath", path),
+		CRM_EX_NOSUCH, command->failure, error);
 }
 
 static enum vouch_error_code sticky_read(const xmlNode *cib, const void *about,
@@ -520,14 +516,32 @@ vouch__pacemaker_primary_want(struct vouch_cluster *cluster,
 			      struct vouch_deadline deadline, const char *node,
 			      long lasts_ms, struct vouch_error *error)
 {
+	/* The constraint expires, because its program may be interrupted. */
+	const struct command move = {
+		"requesting a switchover",
+		"could not create the constraint for the new primary",
+		"--move",
+		.is_for_clone = 1,
+		.node = node,
+		.lasts_s = lasts_ms / 1000 + 1,
+	};
+	struct command clear = {
+		move.what,    "could not remove the switchover constraint",
+		"--clear",    .is_for_clone = 1,
+		.node = node, .cluster = cluster,
+	};
+	const struct vouch_job job = { move.what, .work = withdraw_work };
 	enum vouch_error_code code;
 
-	VOUCH_TRY(prefer(cluster, node, lasts_ms, deadline, error));
-	if (lasts_ms > 0)
+	if (lasts_ms > 0) {
+		VOUCH_TRY(command_run(cluster, move, deadline, error));
 		return yield(cluster, node, deadline, error);
+	}
+	VOUCH_TRY(vouch__job_run(cluster, &job, &clear, NULL, deadline, error));
 	if (cluster->yielding[0] == '\0')
 		return VOUCH_OK;
-	code = prefer(cluster, cluster->yielding, lasts_ms, deadline, error);
+	clear.node = cluster->yielding;
+	code = command_run(cluster, clear, deadline, error);
 	cluster->yielding[0] = '\0';
 	return code;
 }
