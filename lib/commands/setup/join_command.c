@@ -42,6 +42,12 @@ static enum vouch_error_code source_find(struct setup_run *it,
 			"on %s: vouch member add %s",
 			setup_self(it), it->name, it->holder, setup_self(it));
 	typed = vouch__call_node(it->call, typed);
+	/* The primary may have moved since this command was printed or begun.
+	 */
+	if (it->is_managed && strcmp(it->holder, setup_self(it)) != 0 &&
+	    (vouch__config_member(it->config, typed) ||
+	     setup_node_find(it, typed) < it->site.node_count))
+		typed = it->holder;
 	listed = vouch__config_member(it->config, typed);
 	at = setup_node_find(it, typed);
 	if (listed) {
@@ -533,7 +539,9 @@ enum vouch_error_code join_plan_make(struct setup_run *it,
 				     const struct vouch_member *source)
 {
 	it->impact_name = impact_name;
-	it->join.source = source;
+	/* A former primary may have issued the token, and has its files. */
+	if (!it->join.source)
+		it->join.source = source;
 	if (!it->seen.runs)
 		VOUCH_TRY(port_review(it));
 	VOUCH_TRY(join_module_check(it));

@@ -386,6 +386,7 @@ static enum vouch_error_code catch_up(struct setup_run *it)
 	struct vouch_deadline stalled = setup_patience(it, STALL_MINUTES);
 	const struct vouch_probe *own = &it->probes[it->here];
 	enum vouch_error_code code = setup_access_await(it);
+	struct divergence divergence;
 	uint64_t before = 0;
 
 	while (code == VOUCH_OK && (code = primary_await(it)) == VOUCH_OK) {
@@ -395,6 +396,12 @@ static enum vouch_error_code catch_up(struct setup_run *it)
 
 		if (it->seen.receives && has != 0 &&
 		    has + NEAR_BYTES >= it->probes[it->primary].received_lsn)
+			break;
+		/* A failover has left this standby ahead of the new primary.
+		 * vouch rejoin repairs it, once it is a member. */
+		if (it->is_managed &&
+		    divergence_find(it->probes, it->config->member_count,
+				    it->here, &divergence))
 			break;
 		if (has > before)
 			stalled = setup_patience(it, STALL_MINUTES);

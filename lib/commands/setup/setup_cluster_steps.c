@@ -8,6 +8,7 @@
 #include "diagnosis/reports.h"
 #include "engines/postgresql/unprivileged.h"
 #include "records/peers/member_lists.h"
+#include "storage/state_file.h"
 
 enum { ELIGIBILITY_MINUTES = 5, OVERLOOKED_MS = 30000, FIRST_PROMOTION = 2 };
 
@@ -239,7 +240,8 @@ static int addition_is_complete(struct setup_run *it,
 				 &addition, &it->error) == VOUCH_OK &&
 	       (!addition.is_due ||
 		(!snapshot->contract.is_announced &&
-		 vouch__terms_has(&snapshot->contract.in_force, node) &&
+		 (snapshot->holds_authority ||
+		  vouch__terms_has(&snapshot->contract.in_force, node)) &&
 		 vouch__named_store(&it->context, name, NULL, NULL,
 				    &it->error) == VOUCH_OK));
 }
@@ -289,6 +291,62 @@ static int is_overlooked(const struct look *snapshot)
 	       snapshot->local.epoch >= FIRST_PROMOTION;
 }
 
+static int has_diverged(const struct setup_run *it, const struct look *snapshot)
+{
+	struct divergence divergence;
+
+	return divergence_is_reported(&snapshot->probes[it->here],
+				      &snapshot->silences[it->here]) ||
+	       divergence_find(snapshot->probes, it->config->member_count,
+			       it->here, &divergence);
+}
+
+/* The record of a join lasts until its last step. */
+static int was_complete(const struct setup_run *it)
+{
+	return !it->call->has_changed && it->epoch >= FIRST_PROMOTION &&
+	       vouch__state_is_there(it->config, VOUCH_FILE_JOINING) ==
+		       VOUCH_NO;
+}
+
+/* A repeated command does not wait for what only an operator can bring about.
+ */
+static int is_futile(const struct setup_run *it, const struct look *snapshot)
+{
+	if (has_diverged(it, snapshot))
+		return 1;
+	return !it->call->has_changed &&
+	       (was_complete(it) ||
+		it->context.engine->runs(it->config) == VOUCH_NO ||
+		members_primary(it->config, snapshot->probes) ==
+			it->config->member_count) &&
+	       !vouch__pacemaker_is_busy(&it->context);
+}
+
+/* What has happened to a node since its setup is no failure of that setup. */
+static enum vouch_error_code doubt_report(struct setup_run *it,
+					  const struct look *snapshot,
+					  const char *doubt)
+{
+	const char *node = it->config->node;
+
+	if (has_diverged(it, snapshot))
+		(void)setup_refuse(it,
+				   "%s is a member, but has diverged from the "
+				   "primary. Run on %s: vouch rejoin",
+				   node, node);
+	else
+		(void)VOUCH_FAIL(it, TIMEOUT,
+				 "%s is not yet eligible for promotion: %s. To "
+				 "see why, run: vouch status",
+				 node, doubt);
+	if (!was_complete(it) &&
+	    (it->call->has_changed || !has_diverged(it, snapshot)))
+		return it->error.code;
+	vouch__call_warn(it->call, "%s", it->error.text);
+	return VOUCH_OK;
+}
+
 enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 {
 	VOUCH_LOCAL(struct vouch_call, nested);
@@ -299,7 +357,8 @@ enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 	int is_restarted = 0, is_reported = 0;
 
 	while ((doubt = doubt_find(it, nested, snapshot)) != NULL &&
-	       vouch__deadline_left_ms(wait.deadline) > 0) {
+	       vouch__deadline_left_ms(wait.deadline) > 0 &&
+	       !is_futile(it, snapshot)) {
 		if (!is_reported++ && !it->call->has_changed)
 			vouch__call_progress(it->call,
 					     "waiting until %s is eligible for "
@@ -317,43 +376,55 @@ enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 	it->counts = !doubt;
 	if (it->counts)
 		setup_module_verify(it);
-	return doubt ? VOUCH_FAIL(it, TIMEOUT,
-				  "%s is not yet eligible for promotion: "
-				  "%s. To see why, run: vouch status",
-				  node, doubt)
-		     : VOUCH_OK;
+	return doubt ? doubt_report(it, snapshot, doubt) : VOUCH_OK;
 }
 
 /* --- the agent requests the first restart by failing its probe --- */
 
+/* Returns the node of that failure, or NULL. The primary may have moved since
+ * an interrupted command. */
+static const char *first_primary_find(struct setup_run *it)
+{
+	if (may_hand_over(it) ||
+	    (it->is_managed && it->epoch < FIRST_PROMOTION))
+		return it->holder;
+	if (!it->is_managed || resource_read(it) != VOUCH_OK)
+		return NULL;
+	VOUCH_EACH (node, it->resource.nodes, it->resource.count)
+		if (strstr(node->reason, "not started by its agent") &&
+		    (it->epoch == FIRST_PROMOTION ||
+		     strcmp(node->name, it->config->node) == 0 ||
+		     vouch__state_is_there(it->config, VOUCH_FILE_JOINING) ==
+			     VOUCH_YES))
+			return node->name;
+	return NULL;
+}
+
 int setup_clean_up_is_due(struct setup_run *it, char *text)
 {
-	int is_due = may_hand_over(it) ||
-		     (it->is_managed && it->epoch < FIRST_PROMOTION);
+	const char *node = first_primary_find(it);
 
-	if (it->is_managed && it->epoch == FIRST_PROMOTION &&
-	    resource_read(it) == VOUCH_OK)
-		is_due = strstr(vouch__resource_node(&it->resource, it->holder)
-					->reason,
-				"not started by its agent") != NULL;
-	return is_due &&
+	return node &&
 	       vouch__step_due(text,
 			       "clean up the failed action that Pacemaker "
 			       "records for the first restart of %s",
-			       it->holder);
+			       node);
 }
 
 enum vouch_error_code setup_clean_up(struct setup_run *it)
 {
 	struct vouch_progress_wait wait = setup_wait(it, 1);
+	const char *found = first_primary_find(it);
+	char name[VOUCH_NAME_SIZE];
 	struct vouch_cluster_node node;
 
+	VOUCH_PRINT(name, "%s", found ? found : it->holder);
 	/* Pacemaker's controller fails when a cleanup meets an action. */
 	do
 		VOUCH_TRY(resource_read(it));
 	while (it->resource.is_pending &&
 	       vouch__progress_wait(&wait, VOUCH_POLL_MS));
-	VOUCH_TRY(setup_change(it, VOUCH_SITE_CLEAN_UP, it->holder));
+	VOUCH_TRY(setup_change(it, VOUCH_SITE_CLEAN_UP, name));
 	/* The step ends when Pacemaker has probed the primary again. */
 	while (vouch__deadline_left_ms(wait.deadline) > 0) {
 		VOUCH_TRY(member_node(&it->context, setup_soon(), it->holder,
