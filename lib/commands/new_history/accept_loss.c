@@ -356,6 +356,40 @@ static const struct vouch_procedure procedure = {
 
 /* --- the command ---------------------------------------------------------- */
 
+/* Returns true if this command has begun the present history on this node, the
+ * data directory is still that one, and a primary is running. */
+static int is_done(struct new_history *it, const char *chosen)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	VOUCH_LOCAL(struct vouch_new_history_progress, last);
+	const struct vouch_config *config = it->config;
+	uint32_t primary;
+
+	if (it->is_disabled ||
+	    vouch__new_history_read(&it->context, &last->history,
+				    VOUCH_IGNORED) != VOUCH_OK ||
+	    last->history.epoch == 0 ||
+	    strcmp(last->history.holder, config->node) != 0 ||
+	    it->context.engine->directory_observe(config, &it->directory,
+						  VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__incarnation_goes_on(config, &it->directory) != VOUCH_YES)
+		return 0;
+	VOUCH_COPY(last->command, COMMAND);
+	if (chosen &&
+	    strcmp(chosen, vouch__new_history_progress_command(last)) != 0)
+		return 0;
+	members_ask(&it->context, vouch__branch_soon(), probes);
+	primary = members_primary(config, probes);
+	if (primary == config->member_count ||
+	    probes[primary].epoch <= last->history.epoch)
+		return 0;
+	vouch__summary_say(&it->call->summary, "",
+			   "Nothing was changed: the new history has already "
+			   "begun on %s, and %s is the primary.",
+			   config->node, config->members[primary].name);
+	return 1;
+}
+
 static enum vouch_error_code run(struct new_history *it, const char *chosen)
 {
 	struct vouch_procedure named = procedure;
@@ -374,6 +408,12 @@ static enum vouch_error_code run(struct new_history *it, const char *chosen)
 	it->branch.kind = progress->was_standby ? VOUCH_KIND_ACCEPTED_LOSS
 						: VOUCH_KIND_RESTORE;
 	is_resumed = is_own && is_to_go_on(it) && !is_vetoed_again(it);
+	if (!is_resumed && is_done(it, chosen))
+		return it->call->dry_run || !is_own
+			       ? VOUCH_OK
+			       : vouch__state_forget(it->config,
+						     VOUCH_FILE_NEW_HISTORY,
+						     &it->error);
 	VOUCH_TRY(is_resumed ? choice_check(it, chosen, 1)
 			     : prepare(it, chosen));
 	if (is_resumed && !it->call->dry_run)
@@ -403,7 +443,7 @@ enum vouch_error_code vouch__new_history_begin(struct vouch_call *call,
 		code = new_history_resource_observe(it);
 	if (code == VOUCH_OK)
 		code = run(it, command);
-	if (code == VOUCH_OK && !call->dry_run) {
+	if (code == VOUCH_OK && it->steps.done_count > 0 && !call->dry_run) {
 		vouch__summary_say(&call->summary, "",
 				   "%s is the primary, and %s continues with "
 				   "that node's data in a new history.",

@@ -6,6 +6,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/history/present_history.h"
 #include "records/sites/sites.h"
+#include "storage/state_file.h"
 
 /* An agent reads the record once a minute. */
 enum { ANSWER_MS = 300000 };
@@ -148,6 +149,11 @@ enum vouch_error_code upgrade_claim_observe(struct upgrading *it)
 					       vouch__branch_soon(), it->error);
 	it->is_claimed =
 		claim == VOUCH_CLAIM_OPEN || claim == VOUCH_CLAIM_CLOSED;
+	/* The command was interrupted in its last wait. */
+	if (claim == VOUCH_CLAIM_OVER && !new_history->call->dry_run &&
+	    new_history->branch.progress.step == VOUCH_NEW_HISTORY_RECORDED)
+		return vouch__state_forget(new_history->config,
+					   VOUCH_FILE_NEW_HISTORY, it->error);
 	return claim == VOUCH_CLAIM_UNKNOWN ? it->error->code : VOUCH_OK;
 }
 

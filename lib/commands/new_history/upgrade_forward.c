@@ -406,6 +406,8 @@ enum vouch_error_code upgrade_forward(struct upgrading *it)
 	VOUCH_TRY(upgrade_claim_observe(it));
 	if (phase == VOUCH_UPGRADE_NEW &&
 	    it->record.needs.to_major == it->major && !it->is_claimed) {
+		if (it->new_history.is_disabled)
+			VOUCH_TRY(other_claim_check(it));
 		done_say(it, 1);
 		return VOUCH_OK;
 	}

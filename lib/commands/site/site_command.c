@@ -68,7 +68,7 @@ enum vouch_error_code vouch__site(struct vouch_call *call, const char *name,
 					  .impact = &it->impact,
 					  .error = &it->error };
 	vouch__call_unchanged(call, "%s", "");
-	if (verb && verb->run == site_forget)
+	if (verb && (verb->run == site_forget || verb->run == site_remove))
 		code = site_open(it);
 	else
 		code = verb ? site_query(it) : site_tend(it);

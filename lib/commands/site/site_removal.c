@@ -91,10 +91,20 @@ enum vouch_error_code site_remove(struct site_run *it)
 {
 	struct vouch_summary *done = &it->call->summary;
 	const char *name = it->argument;
+	struct vouch_sites *sites = &it->view.sites;
 
-	VOUCH_TRY(removal_check(it));
-	if (vouch__steps_run(&it->steps, &remove_procedure, it) != VOUCH_OK)
-		return it->error.code;
+	if (!vouch__site_is_watched(it->config, sites) ||
+	    strcmp(sites->removed, name) != 0) {
+		VOUCH_TRY(site_query(it));
+		VOUCH_TRY(removal_check(it));
+		VOUCH_TRY(vouch__steps_run(&it->steps, &remove_procedure, it));
+	} else if (!it->call->dry_run) {
+		/* An interrupted command may have removed only the record. */
+		VOUCH_COPY(sites->other, sites->removed);
+		if (site_view_open(it->config, &it->view, VOUCH_IGNORED) ==
+		    VOUCH_OK)
+			site_access_end(it);
+	}
 	if (it->call->dry_run)
 		return VOUCH_OK;
 	vouch__summary_say(done, "", "%s now has only one site.",
