@@ -62,6 +62,8 @@ struct vouch_site {
 		char name[VOUCH_NAME_SIZE], service[VOUCH_NAME_SIZE];
 	} services[VOUCH_SITE_DATABASES_MAX];
 	struct vouch_site_address addresses[VOUCH_CLIENT_KINDS]; /* ours */
+	/* The parameter "ip" of every resource, with blanks between them. */
+	char virtual_ips[VOUCH_VALUE_SIZE];
 };
 
 enum vouch_site_verb {

@@ -55,19 +55,14 @@ int vouch__server_await(struct vouch_context *context,
 			struct vouch_deadline deadline, const char *name,
 			int (*is_ready)(const struct vouch_probe *))
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
-	const struct vouch_member *member =
-		vouch__config_member(context->config, name);
-	uint8_t wanted[VOUCH_NODES_MAX] = { 0 };
-	size_t at;
+	VOUCH_LOCAL(struct vouch_probe, probe);
 
-	if (!member)
+	if (!vouch__config_member(context->config, name))
 		return 0;
-	at = (size_t)(member - context->config->members);
-	wanted[at] = VOUCH_PROBE_BRIEFLY;
 	do {
-		vouch__probe_all(context, wanted, deadline, probes);
-		if (is_ready(&probes[at]))
+		if (vouch__probe_one(context, name, VOUCH_PROBE_BRIEFLY,
+				     deadline, probe) &&
+		    is_ready(probe))
 			return 1;
 	} while (vouch__wait(deadline, VOUCH_POLL_MS));
 	return 0;

@@ -111,21 +111,14 @@ static int awaits_primary(struct vouch_deadline deadline, struct look *snapshot)
 static int is_upstream_cut_off(struct vouch_deadline deadline,
 			       const struct look *snapshot)
 {
-	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	VOUCH_LOCAL(struct vouch_probe, upstream);
 	struct vouch_context context = { .config = snapshot->config,
 					 .engine = &plain };
-	const struct vouch_member *upstream = vouch__config_member(
-		snapshot->config, snapshot->receiver.relayed_by);
-	uint8_t asked[VOUCH_NODES_MAX] = { 0 };
-	size_t at;
 
-	if (!upstream)
-		return 0;
-	at = (size_t)(upstream - snapshot->config->members);
-	asked[at] = VOUCH_PROBE_FULLY;
-	vouch__probe_all(&context, asked, deadline, probes);
-	return probes[at].in_recovery == VOUCH_YES &&
-	       probes[at].received_lsn == 0;
+	return vouch__probe_one(&context, snapshot->receiver.relayed_by,
+				VOUCH_PROBE_FULLY, deadline, upstream) &&
+	       upstream->in_recovery == VOUCH_YES &&
+	       upstream->received_lsn == 0;
 }
 
 void snapshot_primary_await(struct vouch_deadline deadline,

@@ -13,6 +13,7 @@
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/files/ownership.h"
+#include "engines/postgresql/health/health.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/rejoin/rejoin.h"
@@ -35,6 +36,8 @@ struct vouch_engine_admin {
 	/* Drops the slot of a former member. */
 	__typeof__(vouch__pg_slot_forget) *slot_forget;
 	__typeof__(vouch__pg_access_renew) *access_renew;
+	__typeof__(vouch__pg_address_probe) *address_probe;
+	__typeof__(vouch__pg_port_is_taken) *port_is_taken;
 
 	/* --- switchover and reload ---------------------------------------- */
 

@@ -93,6 +93,10 @@ enum {
 void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
 		      struct vouch_deadline deadline,
 		      struct vouch_probe *probes);
+/* Returns false, and leaves zeros, unless that member has responded. */
+int vouch__probe_one(struct vouch_context *context, const char *name,
+		     uint8_t patience, struct vouch_deadline deadline,
+		     struct vouch_probe *probe);
 /* Also reports why each probe has failed, in the order of the configuration. */
 void vouch__probe_all_with_errors(struct vouch_context *context,
 				  const uint8_t *wanted,

@@ -124,6 +124,26 @@ void vouch__probe_all(struct vouch_context *context, const uint8_t *wanted,
 	vouch__probe_all_with_errors(context, wanted, deadline, probes, NULL);
 }
 
+int vouch__probe_one(struct vouch_context *context, const char *name,
+		     uint8_t patience, struct vouch_deadline deadline,
+		     struct vouch_probe *probe)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	const struct vouch_member *all = context->config->members;
+	const struct vouch_member *member =
+		vouch__config_member(context->config, name);
+	uint8_t wanted[VOUCH_NODES_MAX] = { 0 };
+
+	memset(probe, 0, sizeof(*probe));
+	if (!member)
+		return 0;
+	wanted[member - all] = patience;
+	vouch__probe_all(context, wanted, deadline, probes);
+	if (probes[member - all].condition == VOUCH_PRESENT)
+		*probe = probes[member - all];
+	return probe->condition == VOUCH_PRESENT;
+}
+
 void vouch__probe_all_with_errors(struct vouch_context *context,
 				  const uint8_t *wanted,
 				  struct vouch_deadline deadline,

@@ -129,7 +129,10 @@ def fail_over_and_remove(report: Report, it: Lab) -> None:
                  primary == "n4" and it.becomes(lambda: synchronous(it, primary) == "2"), primary)
     done = fed(it, primary, "member", "remove", primary, "--yes")
     report.check("remove: the primary is refused", done.returncode != 0 and "switchover" in done.stderr, done.stderr)
-    it.on(primary, "vouch", "member", "move", "n1=10.86.0.21")
+    parameter = ("crm_resource", "--resource", "pgsql")
+    members = it.on(primary, *parameter, "--get-parameter", "members").stdout.strip()
+    it.on(primary, *parameter, "--set-parameter", "members", "--parameter-value", members.replace("=10.86.0.11", "=10.86.0.21"))
+    it.wait_for("the agent has the new address", lambda: "10.86.0.21" in it.on(primary, "cat", "/var/lib/vouch/pgsql/members").stdout)
     report.check("move: the old address stays in pg_hba.conf, and no renewal is due",
                  '"new"' not in it.on(primary, "cat", "/var/lib/vouch/pgsql/members").stdout and admits(it, primary, "10.86.0.11"))
     done = fed(it, primary, "member", "remove", "n1", "--yes")

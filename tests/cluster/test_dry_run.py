@@ -30,7 +30,8 @@ def dry_run(report):
             text = printed(it, command, "--dry-run")
             planned[command] = json.loads(printed(it, command, "--dry-run", "--output-as=json"))["steps"]
             report.check("dry run: vouch %s shows its plan" % command, "  1. " in text and "dry run" in text and planned[command], text)
-        printed(it, "member move n3=127.0.0.3", "--dry-run")
+        it.on("n3", "sh", "-ec", "ip addr add 10.86.0.23/24 dev $(ip -o addr show to 10.86.0.13 | cut -d' ' -f2)")
+        printed(it, "member move n3=10.86.0.23", "--dry-run")
         report.check("dry run: nothing was changed", state(it) == before, (before, state(it)))
         for command in ("restart n3", "member remove n3"):
             before, done = state(it), json.loads(printed(it, command, "--output-as=json"))

@@ -16,6 +16,7 @@
 #include "authority/policy.h"
 #include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"
+#include "commands/contract/member_address.h"
 #include "commands/policies.h"
 #include "commands/progress_wait.h"
 #include "commands/setup/setup.h"
@@ -816,6 +817,9 @@ static enum vouch_error_code member_move(struct change *it)
 		return it->error.code = VOUCH_E_STATE;
 	}
 	VOUCH_TRY(list_check(it));
+	if (!has_address(&it->present, &it->member))
+		VOUCH_TRY(member_address_check(&it->context, &it->member,
+					       it->deadline, &it->error));
 	if (it->call->dry_run)
 		return VOUCH_OK;
 	if (it->present.port != it->member.port)

@@ -205,6 +205,13 @@ static enum vouch_error_code site_read(const xmlNode *cib, const void *about,
 	for (int kind = 0; kind < VOUCH_CLIENT_KINDS; kind++)
 		address_read(cib, cluster->name, kind, &site->addresses[kind]);
 	while ((resource = vouch__resource_next(cib, resource)) != NULL) {
+		const char *ip = parameter(cib, resource, "ip", "");
+
+		/* A fence device has the address of its target there. */
+		if (ip[0] &&
+		    vouch__resource_attribute(cib, resource, "provider"))
+			vouch__append(site->virtual_ips,
+				      sizeof(site->virtual_ips), " ", "%s", ip);
 		service_read(cib, resource, site);
 		if (!database_read(cib, resource, &database))
 			continue;

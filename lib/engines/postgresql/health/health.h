@@ -68,6 +68,19 @@ vouch__pg_probe_position(const struct vouch_config *config,
 			 struct vouch_deadline deadline,
 			 struct vouch_probe *probe, struct vouch_error *error);
 
+/* Probes a member at an address that is not its listed one yet. Fails unless
+ * the server is of this node's database system, and nothing relays the
+ * connection. `ip` is the address to which the host name has led. */
+VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_address_probe(
+	const struct vouch_config *config, const struct vouch_member *member,
+	struct vouch_deadline deadline, struct vouch_probe *probe,
+	char ip[VOUCH_IP_SIZE], struct vouch_error *error);
+
+/* Returns true if any program accepts a connection at that address. */
+int vouch__pg_port_is_taken(const struct vouch_config *config,
+			    const struct vouch_member *member,
+			    struct vouch_deadline deadline);
+
 VOUCH_PG_IMPLEMENTS(timelines_read) vouch__pg_timelines_read;
 
 VOUCH_PG_IMPLEMENTS(epoch_observe) vouch__pg_epoch_observe;

@@ -5,8 +5,11 @@
  * IDENTIFY_SYSTEM: they only grow, so that its position, which is the furthest
  * one on the timeline that it names, must not be below them.
  */
+#include <netdb.h>
+
 #include "common/log_line.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/module/module.h"
 #include "engines/postgresql/promotion/promotion.h"
@@ -410,6 +413,81 @@ enum vouch_error_code vouch__pg_probe(const struct vouch_config *config,
 			       vouch__pg_unopened_probe(config, deadline, probe)
 		       ? VOUCH_OK
 		       : code;
+}
+
+/* Without a proxy, both ends of a connection have the same view of it. */
+static enum vouch_error_code route_check(const struct vouch_member *member,
+					 PGconn *connection,
+					 struct vouch_deadline deadline,
+					 char ip[VOUCH_IP_SIZE],
+					 struct vouch_error *error)
+{
+	struct sockaddr_storage own;
+	socklen_t size = sizeof(own);
+	char port[NI_MAXSERV];
+	uint32_t server_port = 0;
+	VOUCH_PG_RESULT(result);
+
+	VOUCH_TRY(vouch__pg_select(connection,
+				   "SELECT host(inet_server_addr()),"
+				   " inet_server_port(), inet_client_port()",
+				   deadline, &result, error));
+	if (getsockname(PQsocket(connection), (void *)&own, &size) == 0 &&
+	    getnameinfo((void *)&own, size, NULL, 0, port, sizeof(port),
+			NI_NUMERICSERV) == 0 &&
+	    vouch__pg_value_text(result, 0, 0, ip, VOUCH_IP_SIZE) &&
+	    vouch__pg_value_u32(result, 0, 1, &server_port) &&
+	    strlen(ip) == strcspn(PQhostaddr(connection), "%") &&
+	    vouch__starts_with(PQhostaddr(connection), ip) &&
+	    server_port == member->port &&
+	    strcmp(PQgetvalue(result, 0, 2), port) == 0)
+		return VOUCH_OK;
+	return vouch__error_set(error, VOUCH_E_CONFLICT,
+				"a pooler, a proxy or NAT forwards the "
+				"connection, and could lead to another server "
+				"later");
+}
+
+enum vouch_error_code vouch__pg_address_probe(const struct vouch_config *config,
+					      const struct vouch_member *member,
+					      struct vouch_deadline deadline,
+					      struct vouch_probe *probe,
+					      char ip[VOUCH_IP_SIZE],
+					      struct vouch_error *error)
+{
+	struct vouch_pg_control control;
+	VOUCH_PG_CONNECTION(connection);
+
+	memset(probe, 0, sizeof(*probe));
+	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
+	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline,
+					   &connection, error));
+	VOUCH_TRY(route_check(member, connection, deadline, ip, error));
+	VOUCH_TRY(ask(config, member, connection, deadline, probe, error));
+	if (probe->system_id != control.system_id)
+		return vouch__error_set(error, VOUCH_E_CONFLICT,
+					"the server there belongs to another "
+					"database system");
+	if (probe->incarnation[0] == '\0')
+		return vouch__error_set(error, VOUCH_E_CONFLICT,
+					"the server there was not started by "
+					"the resource agent of %s",
+					member->name);
+	return VOUCH_OK;
+}
+
+int vouch__pg_port_is_taken(const struct vouch_config *config,
+			    const struct vouch_member *member,
+			    struct vouch_deadline deadline)
+{
+	VOUCH_PG_CONNECTION(connection);
+	struct vouch_error error = { 0 };
+	int is_silent;
+
+	deadline = vouch__deadline_within(deadline, config->probe_timeout_ms);
+	return vouch__pg_connect_site(config, member, deadline, &connection,
+				      &is_silent, &error) == VOUCH_OK ||
+	       !is_silent;
 }
 
 /* An overloaded primary must not make all its standbys fail their checks. Its last
