@@ -203,6 +203,7 @@ JUDGED: dict[str, list[Change]] = {
 # The judge must find these in variations of the simulator's evidence. No scenario collects evidence that shows them.
 VARIED: dict[str, list[Change]] = {
     "a server without the module is promoted": [("gate.c", "if (claim->degraded[i] == self)", "if (0)")],
+    "a node with missing files is promoted": [("gate.c", "if (claim->incomplete[i] == self)", "if (0)")],
     "a promotion forgets a live raise": [("amendment.c", "if (offered < k)", "if (0)")],
     "a transitional contract has any k": [("amendment.c", "return wide->k <= contract->k;", "return 1;")],
     "a transitional contract omits a member": [("amendment.c", "if (!vouch__has_member(wide, contract->members[i]))", "if (0)")],

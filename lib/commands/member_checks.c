@@ -5,6 +5,7 @@
 
 #include "records/authority/module_requirement.h"
 #include "records/authority/operator_records.h"
+#include "standby/readiness.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
 
@@ -147,6 +148,34 @@ static enum vouch_error_code entry_check(struct vouch_context *context,
 		node, why.text);
 }
 
+/* Only its readiness report shows the files of another node. */
+static enum vouch_error_code files_check(struct vouch_context *context,
+					 struct vouch_deadline deadline,
+					 const char *node,
+					 struct vouch_error *error)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_readiness, reports, VOUCH_NODES_MAX);
+	const struct vouch_config *config = context->config;
+	const struct vouch_member *member = vouch__config_member(config, node);
+	struct vouch_missing *missing =
+		&reports[member ? member - config->members : 0].missing;
+
+	if (strcmp(node, config->node) == 0)
+		VOUCH_TRY(vouch__missing_find(context, VOUCH_DATA_THOROUGH,
+					      deadline, missing, error));
+	else if (member && context->cluster &&
+		 context->cluster_ops->reports_observe)
+		vouch__readiness_read(context, deadline, reports);
+	if (missing->place[0] == '\0')
+		return VOUCH_OK;
+	return vouch__error_set(
+		error, VOUCH_E_STATE,
+		"%s could not be promoted, because files are "
+		"missing in %s (P6-S3). To see how to fix this, "
+		"run: vouch doctor",
+		node, missing->place);
+}
+
 enum vouch_error_code authorized_check(struct vouch_context *context,
 				       const struct vouch_probe *probes,
 				       struct vouch_deadline deadline,
@@ -158,6 +187,7 @@ enum vouch_error_code authorized_check(struct vouch_context *context,
 	uint64_t newest;
 
 	VOUCH_TRY(entry_check(context, deadline, node, error));
+	VOUCH_TRY(files_check(context, deadline, node, error));
 	if (config->authorization != VOUCH_AUTHORIZATION_OPERATOR)
 		return VOUCH_OK;
 	VOUCH_TRY(overrides_newest_epoch(context, probes, deadline, &newest,

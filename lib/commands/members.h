@@ -69,8 +69,8 @@ vouch__promoted_await(struct vouch_context *context, const char *node,
 		      struct vouch_error *error);
 
 /* Succeeds if the node's server accepts vouch's connections, and if the node
- * has an authorization where one is required (P6-A3). Otherwise the result is
- * VOUCH_E_STATE, with the fix in the error. */
+ * has all its files, and an authorization where one is required (P6-A3).
+ * Otherwise the result is VOUCH_E_STATE, with the fix in the error. */
 VOUCH_MUST_CHECK enum vouch_error_code
 authorized_check(struct vouch_context *context,
 		 const struct vouch_probe *probes,

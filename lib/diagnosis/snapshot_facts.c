@@ -15,6 +15,7 @@
 #include "kernel/scratch.h"
 #include "records/authority/module_requirement.h"
 #include "records/history/present_history.h"
+#include "standby/rejoin.h"
 #include "standby/running_command.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
@@ -677,6 +678,27 @@ static void degraded_list(struct look *snapshot)
 			claim->degraded[claim->degraded_count++] = i;
 }
 
+/* This node's own check is newer than its report, and needs no Pacemaker. */
+static void incomplete_list(struct vouch_context *context,
+			    struct vouch_deadline deadline,
+			    struct look *snapshot)
+{
+	struct vouch_claim *claim = &snapshot->evidence.claim;
+	struct vouch_facts *facts = &snapshot->scene;
+	const uint8_t here = facts->here;
+	struct vouch_missing own = { 0 };
+
+	if (vouch__rejoin_was_cut_off(context->config) == VOUCH_NO &&
+	    vouch__missing_find(context, VOUCH_DATA_QUICK, deadline, &own,
+				VOUCH_IGNORED) == VOUCH_OK &&
+	    here < snapshot->config->member_count)
+		facts->reports[here].missing = own;
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
+		if (facts->reports[i].missing.place[0] != '\0' &&
+		    !memchr(claim->incomplete, i, claim->incomplete_count))
+			claim->incomplete[claim->incomplete_count++] = i;
+}
+
 void snapshot_situation_find(struct vouch_context *context,
 			     struct vouch_deadline deadline,
 			     struct look *snapshot)
@@ -711,6 +733,7 @@ void snapshot_situation_find(struct vouch_context *context,
 		damage_advise(snapshot);
 	reports_read(context, deadline, vouch__facts_last_primary(facts),
 		     facts);
+	incomplete_list(context, deadline, snapshot);
 	if (writable.count == 1) {
 		followers_ask(context, deadline,
 			      vouch__facts_name(facts, writable.nodes[0]),

@@ -534,6 +534,15 @@ struct vouch_engine {
 	 * empty place, if the check could not run. */
 	int (*lacks)(const struct vouch_config *, struct vouch_deadline,
 		     int ahead, struct vouch_lack *);
+	/* Finds lost tablespaces, databases and other directories, as of this
+	 * node's own replay position. A finding lasts until the node is
+	 * re-cloned, or the files are back and current. Directories that held
+	 * only temporary files are created again. It may be NULL. */
+	enum vouch_error_code (*data_check)(const struct vouch_config *,
+					    enum vouch_data_check,
+					    struct vouch_deadline,
+					    struct vouch_missing *,
+					    struct vouch_error *);
 	/* Fetches enough WAL to identify a restored backup. */
 	enum vouch_error_code (*backup_complete)(const struct vouch_config *,
 						 struct vouch_deadline,

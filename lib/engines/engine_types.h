@@ -200,6 +200,21 @@ struct vouch_stretch {
 struct vouch_lack {
 	char place[VOUCH_PATH_SIZE]; /* "": there is none */
 	int is_new; /* to be made; else its disk is to be mounted */
+	int is_tablespace; /* replay works until it needs that directory */
+};
+
+/* How much a check of the data directory may cost. */
+enum vouch_data_check {
+	VOUCH_DATA_RECORDED, /* reads only what earlier checks have found */
+	VOUCH_DATA_QUICK, /* reads pg_class only if a directory has changed */
+	VOUCH_DATA_THOROUGH, /* ... or an entry in a tablespace */
+	VOUCH_DATA_AT_START, /* always does, before replay can hide a loss */
+};
+
+/* The first place in which a data directory lacks files. */
+struct vouch_missing {
+	char place[VOUCH_TEXT_SIZE]; /* "": it is complete */
+	int may_return; /* with the lost disk, a restart would complete it */
 };
 
 /* A line for people while something takes its time. */

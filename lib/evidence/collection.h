@@ -193,6 +193,10 @@ void vouch__collect_disconnections(struct vouch_collection *collection,
 				   const struct vouch_notes_told *published);
 void vouch__collect_suspension(struct vouch_collection *collection);
 
+/* --- collect_data.c: a complete data directory ---------------------------- */
+
+void vouch__collect_data(struct vouch_collection *collection);
+
 /* --- collect_module.c: the server module ---------------------------------- */
 
 void vouch__collect_modules(struct vouch_collection *collection);

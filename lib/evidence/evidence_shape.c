@@ -216,6 +216,8 @@ static VOUCH_TABLE(claim, vouch_claim,
 	ENUM(vouch_claim, kind, claim),
 	U64(vouch_claim, epoch),
 	LIST(vouch_claim, degraded, degraded_count, NODES),
+	LIST(vouch_claim, incomplete, incomplete_count, NODES),
+	ENUM(vouch_claim, unchecked, answer),
 );
 
 /* --- witnesses ------------------------------------------------------------ */

@@ -88,6 +88,41 @@ static int module_rule(const struct vouch_evidence *evidence,
 		vouch__holds(VOUCH_R_MODULE_LOADED, self, 0, 0));
 }
 
+/* Rule 697. The WAL cannot bring back a file that is older than the last
+ * restartpoint. An accepted loss names only WAL, so it excuses no such file. */
+static int data_rule(const struct vouch_evidence *evidence,
+		     struct vouch_verdict *verdict)
+{
+	const struct vouch_claim *claim = &evidence->claim;
+	const uint8_t self = evidence->request.candidate;
+	const enum vouch_reason reason = claim->unchecked == VOUCH_YES
+						 ? VOUCH_R_DATA_UNCHECKED
+						 : VOUCH_R_DATA_MISSING;
+
+	if (claim->incomplete_count == 0 ||
+	    (claim->kind != VOUCH_KIND_PROMOTION &&
+	     claim->kind != VOUCH_KIND_ACCEPTED_LOSS &&
+	     claim->kind != VOUCH_KIND_RESTORE))
+		return 1;
+	/*@
+	  loop invariant 0 <= i <= VOUCH_NODES_MAX;
+	  loop invariant \forall integer n; 0 <= n < i ==>
+	    evidence->claim.incomplete[n] != self;
+	  loop assigns i;
+	  loop variant VOUCH_NODES_MAX - i;
+	*/
+	for (uint32_t i = 0; i < claim->incomplete_count && i < VOUCH_NODES_MAX;
+	     i++) {
+		if (claim->incomplete[i] == self)
+			return vouch__rule_apply(
+				verdict, VOUCH_RULE_DATA,
+				vouch__fails(reason, self, 0, 0));
+	}
+	return vouch__rule_apply(
+		verdict, VOUCH_RULE_DATA,
+		vouch__holds(VOUCH_R_DATA_COMPLETE, self, 0, 0));
+}
+
 /* Every part is examined, so that a veto names all that is missing. */
 static int grant_rules(const struct vouch_evidence *evidence,
 		       struct vouch_verdict *verdict)
@@ -95,13 +130,14 @@ static int grant_rules(const struct vouch_evidence *evidence,
 	const int repeats = evidence->claim.kind != VOUCH_KIND_REPETITION ||
 			    vouch__rule_apply(verdict, VOUCH_RULE_REPETITION,
 					      repetition(evidence));
+	const int has_data = data_rule(evidence, verdict);
 	const int witnessed = vouch__witness_rules(evidence, verdict);
 	const int of_one_history = vouch__history_rules(evidence, verdict);
 	const int may_branch = vouch__new_branch_rules(evidence, verdict);
 	const int sites_agree = vouch__site_rules(evidence, verdict);
 
-	return repeats && witnessed && of_one_history && may_branch &&
-	       sites_agree;
+	return repeats && has_data && witnessed && of_one_history &&
+	       may_branch && sites_agree;
 }
 
 static int gate_rules(const struct vouch_evidence *evidence,

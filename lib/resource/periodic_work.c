@@ -225,6 +225,9 @@ static void checks_publish(struct agent *agent, int checks_cib)
 	     context.cluster_ops->unwritten_publish(
 		     context.cluster, agent->deadline, &error) != VOUCH_OK))
 		agent_log(error.text);
+	if (!agent->guards && !agent_has_marker(agent) &&
+	    vouch__is_incomplete(&context, agent->deadline))
+		vouch__score_bar(&context, agent->deadline);
 	if (vouch__commands_read(&context, agent->deadline, NULL, NULL))
 		vouch__command_publish(&agent->config, NULL);
 	vouch__context_close(&context);

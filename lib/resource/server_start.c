@@ -48,6 +48,32 @@ static enum vouch_error_code draft_remove(const struct agent *agent,
 	return VOUCH_OK;
 }
 
+/* A server with missing files starts too, because a failover may need its WAL.
+ * Replay would hide the loss, so the check comes first (P6-S3). */
+static enum vouch_error_code data_check(struct vouch_context *context,
+					const struct agent *agent,
+					struct vouch_error *error)
+{
+	char text[2 * VOUCH_TEXT_SIZE];
+	struct vouch_missing missing;
+
+	if (!agent->engine->data_check)
+		return VOUCH_OK;
+	VOUCH_TRY(agent->engine->data_check(&agent->config, VOUCH_DATA_AT_START,
+					    agent_share(agent, 1, 2), &missing,
+					    error));
+	if (missing.place[0] == '\0')
+		return VOUCH_OK;
+	VOUCH_PRINT(text,
+		    "files are missing in %s, so this node is not eligible for "
+		    "promotion (P6-S3). To see the fix, run: vouch doctor",
+		    missing.place);
+	agent_log(text);
+	if (!agent->guards)
+		vouch__score_bar(context, agent->deadline);
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code start_settle(struct vouch_context *context,
 					  struct agent *agent,
 					  struct vouch_start *start,
@@ -64,6 +90,7 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 					"incomplete, so its data directory is "
 					"inconsistent. Run: vouch rejoin");
 	VOUCH_TRY(agent_backup_complete(agent, error));
+	VOUCH_TRY(data_check(context, agent, error));
 	VOUCH_TRY(agent_start_scan(agent, context, &directory, error));
 	if (vouch__history_settle(context, agent->deadline) ==
 	    VOUCH_HISTORY_WAIT)

@@ -20,6 +20,8 @@
 /* If only a start can show whether the cause is fixed, the retries take at most
  * a tenth of the time. */
 enum { AGAIN_MS = 10000, AGAIN_TIMES = 10, AGAIN_MAX_MS = 600000 };
+/* A disk may be mounted this much later than Pacemaker starts. */
+enum { MOUNT_MS = 30000 };
 /* A standby that goes first is promoted by then, or not at all. */
 enum { GIVES_WAY_MS = 20000 };
 
@@ -119,6 +121,15 @@ void step_unreadable_fail(struct agent_run *run)
 	run->start_began_ms = run->start_failed_ms;
 }
 
+/* A server that stays down misses no change of its tablespace, so the disk may
+ * return at any time. Without a primary, a promotion needs its WAL more. */
+static int starts_anyway(const struct agent *agent,
+			 const struct vouch_lack *lack)
+{
+	return lack->is_tablespace &&
+	       !agent_sees_primary(agent, agent->deadline);
+}
+
 int fact_awaits_directory(const struct agent_run *run, struct vouch_down *down)
 {
 	const int has_crashed =
@@ -128,7 +139,9 @@ int fact_awaits_directory(const struct agent_run *run, struct vouch_down *down)
 	return may_wait(run->agent, run->context) &&
 	       run->agent->engine->lacks(run->config,
 					 agent_share(run->agent, 1, 3),
-					 has_crashed, &down->lack);
+					 has_crashed, &down->lack) &&
+	       (run->state == AGENT_FAILED || !run->is_nested ||
+		!starts_anyway(run->agent, &down->lack));
 }
 
 static void hold_begin(struct agent_run *run, struct vouch_down *down)
@@ -141,6 +154,8 @@ static void hold_begin(struct agent_run *run, struct vouch_down *down)
 
 void step_lack_hold(struct agent_run *run)
 {
+	run->details.awaits_directory.again_ms =
+		vouch__clock_steady_ms() + MOUNT_MS;
 	lack_describe(run->agent, &run->details.awaits_directory);
 	hold_begin(run, &run->details.awaits_directory);
 }
@@ -211,7 +226,8 @@ int fact_hold_lasts(const struct agent_run *run, struct vouch_down *down)
 	if (down->lack.place[0] == '\0')
 		return !is_due(down);
 	return agent->engine->lacks(&agent->config, agent->deadline, 0,
-				    &down->lack);
+				    &down->lack) &&
+	       !(is_due(down) && starts_anyway(agent, &down->lack));
 }
 
 static enum ocf_exitcode degraded(const struct agent *agent)

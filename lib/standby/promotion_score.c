@@ -22,6 +22,31 @@ enum {
 	SCORE_INSTEAD = 700, /* more than all ranks together (veto_records.h) */
 };
 
+enum vouch_error_code vouch__missing_find(const struct vouch_context *context,
+					  enum vouch_data_check depth,
+					  struct vouch_deadline deadline,
+					  struct vouch_missing *missing,
+					  struct vouch_error *error)
+{
+	memset(missing, 0, sizeof(*missing));
+	return context->engine->data_check
+		       ? context->engine->data_check(context->config, depth,
+						     deadline, missing, error)
+		       : VOUCH_OK;
+}
+
+int vouch__is_incomplete(const struct vouch_context *context,
+			 struct vouch_deadline deadline)
+{
+	struct vouch_missing missing;
+
+	return vouch__missing_find(context, VOUCH_DATA_RECORDED, deadline,
+				   &missing, VOUCH_IGNORED) == VOUCH_OK &&
+	       missing.place[0] != '\0';
+}
+
+/* A running primary keeps its score even if it has lost files. No other node
+ * may be able to replace it. */
 static int score_set(struct vouch_context *context,
 		     struct vouch_deadline deadline, int score, int remove)
 {
@@ -29,7 +54,10 @@ static int score_set(struct vouch_context *context,
 
 	if (!context->cluster)
 		return 0;
-	if (!remove && score > 0 && vouch__site_bars(context, deadline))
+	if (!remove && score > 0 &&
+	    (vouch__site_bars(context, deadline) ||
+	     (score != SCORE_PRIMARY &&
+	      vouch__is_incomplete(context, deadline))))
 		score = SCORE_REFUSED;
 	if (VOUCH_MANAGER(context, score_set, deadline, score, remove,
 			  &error) == VOUCH_OK)
@@ -413,6 +441,7 @@ int vouch__score_is_lost(struct vouch_context *context,
 	struct vouch_local local = { 0 };
 
 	return is_without_score(context, deadline) &&
+	       !vouch__is_incomplete(context, deadline) &&
 	       context->engine->local_observe(context->config, deadline, &local,
 					      VOUCH_IGNORED) == VOUCH_OK &&
 	       local.state == VOUCH_RUN_STANDBY &&

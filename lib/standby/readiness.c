@@ -2,6 +2,8 @@
 #include "standby/readiness.h"
 
 #include "authority/contract.h"
+#include "standby/rejoin.h"
+#include "standby/standby.h"
 #include "storage/journal.h"
 #include "storage/reserve.h"
 #include "storage/state_file.h"
@@ -19,6 +21,8 @@ static VOUCH_TABLE(shape, vouch_readiness,
 	FIELD(collations.icu, "icu", NAME),
 	FIELD(collations.run, "run", U64),
 	FIELD(accepts_collations, "accepts_collations", FLAG),
+	FIELD(missing.place, "missing", NAME),
+	FIELD(missing.may_return, "may_return", FLAG),
 );
 
 /* The query for the collation versions also tests the login. */
@@ -56,6 +60,19 @@ static void logins_check(struct vouch_context *context,
 					      : report->unreached,
 				      VOUCH_TEXT_SIZE, " ", "%s", member->name);
 	}
+}
+
+/* A rejoin leaves files missing while it works, and reports that itself. */
+static void files_check(struct vouch_context *context,
+			struct vouch_deadline deadline,
+			struct vouch_readiness *report)
+{
+	struct vouch_error why = { 0 };
+
+	if (vouch__rejoin_was_cut_off(context->config) == VOUCH_NO &&
+	    vouch__missing_find(context, VOUCH_DATA_THOROUGH, deadline,
+				&report->missing, &why) != VOUCH_OK)
+		VOUCH_PRINT(report->doubt, "%.200s", why.text);
 }
 
 /* A member must add the next grant to its journal. */
@@ -110,6 +127,9 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 	struct vouch_error why = { 0 };
 	char text[VOUCH_NOTES_SIZE];
 
+	files_check(context,
+		    vouch__deadline_in(vouch__deadline_left_ms(deadline) / 2),
+		    &report);
 	logins_check(context,
 		     vouch__deadline_in(vouch__deadline_left_ms(deadline) / 2),
 		     &report);

@@ -24,6 +24,7 @@ struct vouch_readiness {
 	char rejected_by[VOUCH_TEXT_SIZE], unreached[VOUCH_TEXT_SIZE];
 	struct vouch_text_order collations;
 	int accepts_collations; /* text_order=accept */
+	struct vouch_missing missing;
 };
 
 VOUCH_MUST_CHECK enum vouch_error_code

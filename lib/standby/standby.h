@@ -85,6 +85,15 @@ enum { VOUCH_SCORE_FIRST = 1000 };
 /* The score after a veto. Pacemaker reads it as minus infinity, which no
  * constraint outweighs. */
 enum { VOUCH_SCORE_REFUSED = -1000000 };
+/* Checks this node's data directory. It is complete if the result is VOUCH_OK,
+ * and missing->place is empty. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__missing_find(const struct vouch_context *context,
+		    enum vouch_data_check depth, struct vouch_deadline deadline,
+		    struct vouch_missing *missing, struct vouch_error *error);
+/* Returns true if an earlier check has found files missing. */
+int vouch__is_incomplete(const struct vouch_context *context,
+			 struct vouch_deadline deadline);
 
 struct vouch_refusal;
 

@@ -295,6 +295,10 @@ ROW(READY_TEXT_ORDER, STAY, 0, "@n has a different collation version than the la
 ROW(MODULE_MISSING, STAY, 0, "PostgreSQL on @n runs without the server module, so it could confirm a commit that no standby has.",
     "@n runs without the server module",
     "Fix the cause that 'vouch doctor' shows. Then, to restart PostgreSQL and repeat the promotion, run on @c:", ADVICE(NO_LOSS))
+ROW(DATA_MISSING, STAY, 0, "Files are missing from the data directory of @n.", "files are missing on @n",
+    "Start a node that has all its files. To see what is missing, run on @c:", "vouch doctor", ADVICE(NO_LOSS))
+ROW(DATA_UNCHECKED, WAIT, YIELD, "vouch could not check whether the data directory of @n is complete.", "the files of @n could not be checked",
+    "Fix the cause that the system log shows. Then run on @c:", AGAIN, ADVICE(NO_LOSS))
 #undef MAY_WRITE
 #undef AGAIN
 /* clang-format on */

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The cases of the server module: rules 860 to 870 for live contract changes, and rule 695 for a server without the module."""
+"""The cases of the server module: rules 860 to 870 for live contract changes, and rule 695. Also those of rule 697."""
 from typing import Any
 
 from cases import case, contract, fenced, grant, node, probe, set_k, site_state
@@ -103,3 +103,21 @@ def _(d: Any) -> None:
 def _(d: Any) -> None:
     """A standby needs no module to show its WAL."""
     d["claim"]["degraded"] = ["n3"]
+
+
+@case("candidate-with-missing-files", "veto 697", lambda: claimed(fenced()))
+def _(d: Any) -> None:
+    """n2 has all the WAL, but was started without the disk of a tablespace."""
+    d["claim"]["incomplete"] = ["n2"]
+
+
+@case("candidate-with-unchecked-files", "veto 697", lambda: claimed(fenced()))
+def _(d: Any) -> None:
+    """The check of n2's data directory has timed out."""
+    d["claim"].update(incomplete=["n2"], unchecked="yes")
+
+
+@case("other-standby-with-missing-files", "permit", lambda: claimed(fenced()))
+def _(d: Any) -> None:
+    """A standby needs no data files to show its WAL."""
+    d["claim"]["incomplete"] = ["n3"]

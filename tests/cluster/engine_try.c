@@ -332,6 +332,20 @@ static int try_start(char **arguments)
 				  &error);
 }
 
+static int try_data(char **arguments)
+{
+	struct vouch_missing missing;
+	const enum vouch_error_code code = engine->data_check(
+		&config,
+		strcmp(arguments[0], "start") == 0   ? VOUCH_DATA_AT_START
+		: strcmp(arguments[0], "quick") == 0 ? VOUCH_DATA_QUICK
+						     : VOUCH_DATA_THOROUGH,
+		vouch__deadline_in(20000), &missing, &error);
+
+	printf("missing=%s may_return=%d ", missing.place, missing.may_return);
+	return (int)code;
+}
+
 static int try_stop(char **arguments)
 {
 	struct vouch_clean_end end;
@@ -590,7 +604,7 @@ static const struct {
 } commands[] = {
 	{ "fitness", 0, try_fitness },	 { "branch", 1, try_branch },
 	{ "local", 0, try_local },	 { "probe", 1, try_probe },
-	{ "holder", 1, try_holder },	 { "files", 0, try_files },
+	{ "holder", 1, try_holder },	 { "data", 1, try_data },	 { "files", 0, try_files },
 	{ "records", 0, try_records },	 { "directory", 0, try_directory },
 	{ "tail", 2, try_tail },	 { "start", 1, try_start },
 	{ "same", 4, try_same },	 { "whole", 2, try_whole },

@@ -151,6 +151,8 @@ static void gate_renumber(struct vouch_evidence *e, const uint8_t *to)
 		e->history.records[i].node = map(to, e->history.records[i].node);
 	for (uint32_t i = 0; i < e->claim.degraded_count; i++)
 		e->claim.degraded[i] = map(to, e->claim.degraded[i]);
+	for (uint32_t i = 0; i < e->claim.incomplete_count; i++)
+		e->claim.incomplete[i] = map(to, e->claim.incomplete[i]);
 	e->site.holder = map(to, e->site.holder);
 	e->site.ahead = map(to, e->site.ahead);
 	e->site.newer = map(to, e->site.newer);

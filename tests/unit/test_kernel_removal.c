@@ -293,6 +293,7 @@ static struct allowed whole_objections[] = {
 	/* The collector lists a candidate unless it shows the module. A permit
 	 * has no such field, so that release 0.4.0 can read its evidence. */
 	{ "claim.degraded", "del", NULL, 0 },
+	{ "claim.incomplete", "del", NULL, 0 },
 	/* A record of which there is one copy only. */
 	{ "admissions", "del", NULL, 0 },
 	{ "contracts", "del", NULL, 0 },

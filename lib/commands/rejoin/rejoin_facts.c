@@ -9,6 +9,7 @@
 #include "records/history/present_history.h"
 #include "records/sites/sites.h"
 #include "standby/running_command.h"
+#include "standby/standby.h"
 #include "standby/upstream.h"
 #include "storage/state_file.h"
 
@@ -127,7 +128,7 @@ static void marker_observe(struct rejoin_run *it)
 
 int rejoin_is_to_copy(const struct rejoin_run *it)
 {
-	return rejoin_is_to_overwrite(it) ||
+	return rejoin_is_to_overwrite(it) || it->missing.place[0] != '\0' ||
 	       (it->options->method &&
 		strcmp(it->options->method, "copy") == 0);
 }
@@ -168,6 +169,17 @@ static void directory_observe(struct rejoin_run *it)
 		it->facts.directory_condition = VOUCH_STALE;
 	if (code != VOUCH_OK)
 		vouch__call_progress(it->call, "%s", error.text);
+}
+
+/* Neither replay nor a rewind is known to bring back a lost file. */
+static void missing_observe(struct rejoin_run *it)
+{
+	if (it->facts.cut_off == VOUCH_NO &&
+	    vouch__missing_find(&it->context, VOUCH_DATA_THOROUGH, it->deadline,
+				&it->missing, VOUCH_IGNORED) == VOUCH_OK &&
+	    it->missing.place[0] != '\0')
+		vouch__call_progress(it->call, "files are missing in %s",
+				     it->missing.place);
 }
 
 /* The data directory may be damaged, so the server's state cannot depend on
@@ -334,6 +346,7 @@ enum vouch_error_code rejoin_facts_read(struct rejoin_run *it)
 	it->facts.config = it->config;
 	it->facts.probes = it->probes;
 	it->facts.cut_off = vouch__rejoin_was_cut_off(it->config);
+	missing_observe(it);
 	marker_observe(it);
 	directory_observe(it);
 	server_observe(it);

@@ -56,6 +56,7 @@ struct rejoin_run {
 	struct vouch_inventory layout; /* what is kept of the directory */
 	char how[VOUCH_TEXT_SIZE];
 	struct vouch_error error;
+	struct vouch_missing missing; /* such a node is re-cloned */
 	int runs;   /* Pacemaker must stop the server first */
 	int behind; /* the node has not diverged, and is re-cloned on request */
 	int is_incomplete; /* the directory is neither the old nor the new one

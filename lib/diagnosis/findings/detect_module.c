@@ -58,8 +58,8 @@ static int lacks_primary(const struct look *snapshot)
 
 /* Without a cluster manager, nothing promotes a restarted primary. Without a
  * primary, the next promotion restarts its candidate. */
-static void restart_advise(const struct look *snapshot, uint32_t member,
-			   char command[VOUCH_TEXT_SIZE])
+void restart_advise(const struct look *snapshot, uint32_t member,
+		    char command[VOUCH_TEXT_SIZE])
 {
 	if (is_alone(snapshot))
 		(void)snprintf(

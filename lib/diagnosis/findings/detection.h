@@ -112,7 +112,7 @@ struct detection {
 #include "diagnosis/findings/finding_rows.h"
 #undef ROW
 finding_advise replay_advise;
-finding_advise wraparound_advise, module_advise, voters_advise;
+finding_advise wraparound_advise, module_advise, voters_advise, data_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
 const char *wraparound_cause(const struct look *snapshot);
 
@@ -190,6 +190,9 @@ uint32_t connected_standbys(const struct vouch_facts *facts);
 int is_contract_changing(const struct look *snapshot);
 /* Returns true if the policy chose that contract. */
 int is_lowered(const struct look *snapshot);
+/* Gives the command that restarts that member's server. */
+void restart_advise(const struct look *snapshot, uint32_t member,
+		    char command[VOUCH_TEXT_SIZE]);
 /* Returns whether the next start of a server would load the module. */
 enum vouch_answer module_is_requested(const struct look *snapshot);
 /* Returns a state of zeros if no primary has reported its module. */

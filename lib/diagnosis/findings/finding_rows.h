@@ -369,6 +369,12 @@ ROW(detect_missing_scope, ONCE, CHECK("scope", "P6-F3"), WARNING)
 ROW(detect_full_disk, ONCE, CHECK("room", "P6-S1"))
 
 /* The next primary. */
+ROW(detect_missing_data, EACH_NODE, CHECK("data-directory", "P6-S3"),
+    TROUBLE(235, "incomplete"),
+    .says = { "@n @is not eligible for promotion, because data files are missing." },
+    .also = "data files are missing on @n. To see the fix, run: vouch doctor",
+    .advise = data_advise, .from = "rule 697 DATA_MISSING")
+ROW(detect_missing_place, EACH_NODE, REMARK, .from = "agent: readiness")
 ROW(detect_missing_extensions, EACH_NODE, CHECK("extensions", "P6-S3"),
     SWITCHOVER)
 ROW(detect_unplaceable, EACH_NODE, CHECK("placement", "P6-A2"), GROUPED)

@@ -85,6 +85,7 @@ static const struct vouch_engine postgresql = {
 	.directory_glance = vouch__pg_directory_glance,
 	.wal_checksum = vouch__pg_wal_checksum,
 	.lacks = vouch__pg_lacks,
+	.data_check = vouch__pg_data_check,
 	.backlog_process = vouch__pg_backlog_process,
 	.local_observe = vouch__pg_local_observe,
 	.pins_observe = vouch__pg_pins_observe,

@@ -31,6 +31,13 @@ static int module_rule(const struct vouch_evidence *evidence,
 
 /*@
   RULES_OF(evidence, verdict);
+  ensures \result != 0 ==> HasData(evidence);
+*/
+static int data_rule(const struct vouch_evidence *evidence,
+		     struct vouch_verdict *verdict);
+
+/*@
+  RULES_OF(evidence, verdict);
   ensures \result != 0 ==> GrantRules(evidence);
 */
 static int grant_rules(const struct vouch_evidence *evidence,

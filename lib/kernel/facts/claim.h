@@ -39,6 +39,12 @@ struct vouch_claim {
 	 */
 	uint32_t degraded_count;
 	uint8_t degraded[VOUCH_NODES_MAX];
+	/* The nodes that have not shown a complete data directory. The
+	 * collector lists the candidate unless its check has passed. */
+	uint32_t incomplete_count;
+	uint8_t incomplete[VOUCH_NODES_MAX];
+	/* YES: the candidate is listed because its check did not finish. */
+	enum vouch_answer unchecked;
 };
 
 #define VOUCH_CLAIM_RULES(X)                                                   \
@@ -46,7 +52,9 @@ struct vouch_claim {
 	  "a grant that is restored to the CIB is this node's newest grant, "  \
 	  "and the CIB has no later grant")                                    \
 	X(695, MODULE, REQUIRED, "claim.module", "P6-S3",                      \
-	  "the candidate runs with the server module, if that is required")
+	  "the candidate runs with the server module, if that is required")   \
+	X(697, DATA, REQUIRED, "claim.data", "P6-S3",                          \
+	  "the candidate's data directory is complete")
 
 #define VOUCH_CLAIM_REASONS(X)                                                 \
 	X(REPEATED, "the journal of @n has the grant of epoch @a", "")         \
@@ -61,6 +69,12 @@ struct vouch_claim {
 	X(MODULE_MISSING,                                                      \
 	  "the server on @n runs without the server module, so it could "      \
 	  "confirm a commit that no standby has",                              \
-	  "restart @n with the server module, or set server_module=off")
+	  "restart @n with the server module, or set server_module=off")       \
+	X(DATA_COMPLETE, "the data directory of @n is complete", "")           \
+	X(DATA_MISSING, "files are missing from the data directory of @n",     \
+	  "mount the missing disk on @n and restart its server, or promote "   \
+	  "another node and run 'vouch rejoin' on @n")                         \
+	X(DATA_UNCHECKED, "the data directory of @n could not be checked",     \
+	  "request the promotion again")
 
 #endif

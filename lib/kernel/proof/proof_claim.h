@@ -54,9 +54,16 @@
     \forall integer n; 0 <= n < e->claim.degraded_count &&
       n < VOUCH_NODES_MAX ==> e->claim.degraded[n] != e->request.candidate;
 
+  predicate HasData{L}(struct vouch_evidence *e) =
+    e->claim.kind == VOUCH_KIND_PROMOTION ||
+    e->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
+    e->claim.kind == VOUCH_KIND_RESTORE ==>
+    (\forall integer n; 0 <= n < e->claim.incomplete_count &&
+      n < VOUCH_NODES_MAX ==> e->claim.incomplete[n] != e->request.candidate);
+
   predicate GrantRules{L}(struct vouch_evidence *e) =
-    Repeats(e) && Witnessed(e) && OfOneHistory(e) && MayBranch(e) &&
-    SitesAgree(e);
+    Repeats(e) && HasData(e) && Witnessed(e) && OfOneHistory(e) &&
+    MayBranch(e) && SitesAgree(e);
 
   predicate GateRules{L}(struct vouch_evidence *e) =
     (ByPolicy(e) ==> OfOneHistory(e) && PolicyStep(e)) &&

@@ -1525,6 +1525,10 @@ int provable(evidence_t *e, uint16_t *missing)
 	for (i = 0; i < e->claim.degraded_count && i < VOUCH_NODES_MAX; i++)
 		if (e->claim.degraded[i] == e->request.candidate)
 			return 0;
+	*missing = 12;
+	for (i = 0; i < e->claim.incomplete_count && i < VOUCH_NODES_MAX; i++)
+		if (e->claim.incomplete[i] == e->request.candidate)
+			return 0;
 	*missing = 0;
 	return 1;
 }

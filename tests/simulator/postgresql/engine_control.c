@@ -200,6 +200,8 @@ static enum vouch_error_code promote(const struct vouch_config *config,
 	if (server->run.phase == PG_PRIMARY)
 		return vouch__error_set(error, VOUCH_E_STATE,
 					"the server is already a primary");
+	if (server->data.lacks_files)
+		sim_fail("P6-S3", "a server with missing files is promoted");
 	/* A manual request that is still pending now has a permit. */
 	server->run.is_manual = !server->run.incarnation[0];
 	server->run.promote_at =

@@ -101,6 +101,28 @@ static int lacks(const struct vouch_config *config,
 	return lack->place[0] != '\0';
 }
 
+/* Once the server runs, its replay has hidden the loss. */
+static enum vouch_error_code data_check(const struct vouch_config *config,
+					enum vouch_data_check depth,
+					struct vouch_deadline deadline,
+					struct vouch_missing *missing,
+					struct vouch_error *error)
+{
+	struct pg_server *server = &pg_servers[sim_here()];
+	struct pg_directory *data = &server->data;
+
+	(void)config;
+	(void)deadline;
+	(void)error;
+	memset(missing, 0, sizeof(*missing));
+	if (depth == VOUCH_DATA_AT_START)
+		data->is_loss_recorded |= data->lacks_files;
+	if (data->is_loss_recorded || (data->lacks_files && !server->run.id &&
+				       depth != VOUCH_DATA_RECORDED))
+		strcpy(missing->place, "/srv/tablespace");
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code version_check(const struct vouch_config *config,
 					   struct vouch_error *error)
 {
@@ -242,6 +264,7 @@ void pg_files_entries(struct vouch_engine *engine)
 	engine->file_remove = file_remove;
 	engine->is_reported = is_reported;
 	engine->lacks = lacks;
+	engine->data_check = data_check;
 	engine->draft_exists = draft_exists;
 	engine->draft_tidy = draft_tidy;
 	engine->version_check = version_check;

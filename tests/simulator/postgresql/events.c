@@ -158,6 +158,14 @@ static int tablespace_lose(struct sim_target target)
 	return tablespace_begin(target) && crash(target);
 }
 
+static int files_lose(struct sim_target target)
+{
+	if (!running(target.node) || !crash(target))
+		return 0;
+	pg_servers[target.node].data.lacks_files = 1;
+	return 1;
+}
+
 static int long_replay(struct sim_target target)
 {
 	return running(target.node) && slow_start_begin(target) &&
@@ -346,6 +354,7 @@ static const struct sim_event events[] = {
 	{ "settings-broken", 2, settings_begin, settings_end, 0 },
 	{ "data-unmounted", 2, unmount, unmount_end, 0 },
 	{ "tablespace-missing", 1, tablespace_lose, tablespace_end, 0 },
+	{ "tablespace-emptied", 0, files_lose, NULL, 0 },
 	{ "backup-restored", 3, backup_restore, NULL, 0 },
 	{ "backup-restored-in-place", 0, backup_overwrite, NULL, 0 },
 	{ "tables-dropped", 2, tables_drop, NULL, 0 },

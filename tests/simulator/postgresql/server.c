@@ -312,6 +312,7 @@ void pg_directory_install(struct pg_server *server,
 		.written_ms = sim_wall_clock(server->node),
 		.upstream = SIM_NO_NODE,
 		.connections = data->connections,
+		.lacks_files = data->lacks_files,
 	};
 	sim_file_remove(server->node, SIM_PGDATA);
 	sim_file_write(server->node, SIM_PGDATA "/PG_VERSION", "17\n");

@@ -103,6 +103,8 @@ struct pg_directory {
 	uint64_t system_id; /* 0: there is no data directory */
 	unsigned identity;
 	enum pg_control control;
+	/* A tablespace is empty. Only a check before the start records that. */
+	int lacks_files, is_loss_recorded;
 	/* The WAL in the page cache, on disk, and in the data files. */
 	const struct pg_record *written, *flushed, *replayed;
 	/* After a failed flush, the disk lacks the WAL after this record until

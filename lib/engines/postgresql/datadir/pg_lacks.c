@@ -159,6 +159,7 @@ static int linked_find(const struct vouch_config *config,
 		if (is_reached(places->spaces[i].here))
 			continue;
 		VOUCH_COPY(lack->place, places->spaces[i].here);
+		lack->is_tablespace = 1;
 		return 1;
 	}
 	return 0;
@@ -170,7 +171,7 @@ int vouch__pg_lacks(const struct vouch_config *config,
 {
 	if (lack->is_new && !vouch__pg_is_own_directory(config, lack->place))
 		return 1;
-	lack->is_new = 0;
+	lack->is_new = lack->is_tablespace = 0;
 	if (vouch__pg_version_check(config, VOUCH_IGNORED) ==
 	    VOUCH_E_NOT_FOUND) {
 		VOUCH_COPY(lack->place, config->pgdata);

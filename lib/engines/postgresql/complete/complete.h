@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * PostgreSQL starts without a tablespace's files, a database's directory or
+ * pg_xact, and WAL replay silently creates empty ones. So vouch looks for them
+ * before each start, and keeps what it finds in the file VOUCH_PG_INCOMPLETE
+ * (P6-S3). A copy of the data directory has that file, and a re-clone has not.
+ */
+#ifndef VOUCH_ENGINES_POSTGRESQL_COMPLETE_COMPLETE_H
+#define VOUCH_ENGINES_POSTGRESQL_COMPLETE_COMPLETE_H
+
+#include "engines/engine.h"
+
+#define VOUCH_PG_INCOMPLETE "vouch.incomplete"
+/* An administrator accepts the loss by giving VOUCH_PG_INCOMPLETE this name. */
+#define VOUCH_PG_ACCEPTED VOUCH_PG_INCOMPLETE ".accepted"
+/* The checksums of the tablespaces' directories at the last full check. */
+#define VOUCH_PG_VERIFIED "vouch.verified"
+
+VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(data_check) vouch__pg_data_check;
+
+#endif
