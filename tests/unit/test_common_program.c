@@ -227,6 +227,25 @@ static void nothing_survives_the_caller(void **state)
 	}
 }
 
+/* An overloaded machine may not run the reaper until its patience has ended. */
+static void a_delayed_reaper_still_kills(void **state)
+{
+	pid_t child, left;
+	int ends[2];
+
+	(void)state;
+	assert_int_equal(pipe(ends), 0);
+	child = script_start(
+		(struct vouch_program){ .output = ends[1], .dies_by = SIGTERM },
+		"trap 'kill -STOP $PPID; sleep 2.1; kill -CONT $PPID' TERM; "
+		"echo $$; for i in 1 2 3; do sleep 20 & wait; done",
+		NULL);
+	ids_read(ends, &left, 1);
+	assert_int_equal(kill(child, SIGTERM), 0);
+	assert_int_equal(vouch__program_await(child), SIGKILL);
+	all_are_gone(&left, 1);
+}
+
 /* A script named postgres stands for a server. It notes a fast shutdown. */
 static void a_server_is_shut_down_or_stays(void **state)
 {
@@ -286,6 +305,7 @@ int main(void)
 		cmocka_unit_test(one_that_is_late_is_ended_with_its_group),
 		cmocka_unit_test(nothing_survives_the_exit_or_the_deadline),
 		cmocka_unit_test(nothing_survives_the_caller),
+		cmocka_unit_test(a_delayed_reaper_still_kills),
 		cmocka_unit_test(a_server_is_shut_down_or_stays),
 		cmocka_unit_test(a_resource_agent_may_leave_a_daemon),
 	};

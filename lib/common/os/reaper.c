@@ -16,6 +16,7 @@
 enum {
 	KILL_ORDER = SIGUSR1,
 	ROUND_MS = 50,
+	KILL_ROUNDS = 20,
 	IDLE_MS = 5000,
 	LINGER_MS = 200, /* a logger behind a pipe exits after its program */
 	GRACE_MS = 1000,
@@ -189,14 +190,16 @@ static int descendants_signal(const struct reaper *it, int number)
 static void descendants_end(struct reaper *it)
 {
 	const struct vouch_deadline grace = vouch__deadline_in(GRACE_MS),
+				    end = vouch__deadline_in(2 * GRACE_MS),
 				    shutdown = vouch__deadline_in(SHUTDOWN_MS);
-	struct vouch_deadline end = vouch__deadline_in(2 * GRACE_MS);
 	int number = it->first_signal == SIGINT ? SIGTERM : it->first_signal;
-	int empty_rounds = 0;
+	int empty_rounds = 0, kill_rounds = 0;
 
-	/* One scan can miss a process whose parent exits at that moment. */
+	/* One scan can miss a process whose parent exits at that moment. Rounds
+	 * are counted, because this process may get no CPU for a long time. */
 	while (children_reap(it) && empty_rounds < 2 &&
-	       vouch__deadline_left_ms(end) > 0) {
+	       (kill_rounds < KILL_ROUNDS ||
+		vouch__deadline_left_ms(end) > 0)) {
 		int found;
 
 		if (it->is_hurried || vouch__deadline_left_ms(grace) == 0)
@@ -204,10 +207,12 @@ static void descendants_end(struct reaper *it)
 		found = descendants_signal(it, number);
 		number = number == SIGKILL ? SIGKILL : SIGCONT;
 		empty_rounds = found ? 0 : empty_rounds + 1;
-		if (found & HAS_SERVERS)
-			end = vouch__deadline_within(shutdown, 2 * GRACE_MS);
 		if (found)
 			(void)event_await(it, ROUND_MS);
+		if (number == SIGKILL &&
+		    (!(found & HAS_SERVERS) ||
+		     vouch__deadline_left_ms(shutdown) == 0))
+			kill_rounds++;
 	}
 }
 
