@@ -18,9 +18,10 @@ from pathlib import Path
 
 QUEUE = Path("/run/vouch/pgsql")
 AGENT = "/usr/lib/ocf/resource.d/vouch/postgresql"
-SAMPLES = 10
-MONITORS_PER_JOB = 5
-SETTLE_S = 12
+SAMPLES = 4
+MONITORS_PER_JOB = 10
+SETTLE_S = 8
+PATIENCE_S = 180
 PERMANENT = ("grants", "promoted")  # A new request would replace the process, and hide its growth.
 
 
@@ -50,7 +51,10 @@ def usage() -> dict[str, int]:
 
 
 def usage_at_rest() -> dict[str, int]:
-    """Short jobs come and go, but a leak is in every sample."""
+    """Waits for the requested jobs. Those of Pacemaker's monitor still come and go, but a leak is in every sample."""
+    end = time.monotonic() + PATIENCE_S
+    while time.monotonic() < end and {file.stem for file in QUEUE.glob("[a-z]*")} - {*PERMANENT, "server", "commits"}:
+        time.sleep(0.5)
     samples, end = [], time.monotonic() + SETTLE_S
     while time.monotonic() < end:
         time.sleep(0.2)
@@ -81,7 +85,7 @@ def main(monitors: int, jobs: list[str]) -> None:
 
     service, port = health_start()
     samples = []
-    warm_up = 2 * MONITORS_PER_JOB * len(jobs)
+    warm_up = MONITORS_PER_JOB * len(jobs)
     for count in range(-warm_up, monitors + 1):
         if count % MONITORS_PER_JOB == 0:
             request(jobs[count // MONITORS_PER_JOB % len(jobs)])

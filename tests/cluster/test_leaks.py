@@ -17,7 +17,7 @@ HERE = Path(__file__).resolve().parent
 MONITORS = int(os.environ.get("MONITORS", "10000"))
 JOBS = re.findall(r'^\tX\(\w+, "([\w-]+)"', (HERE.parent.parent / "lib/resource/worker/jobs.h").read_text(), re.MULTILINE)
 # It fails, so that it is repeated, and leaves a daemon each time.
-HOOK = b"#!/bin/sh\nsetsid -f /usr/local/bin/leftover 1h\nexit 1\n"
+HOOK = b"#!/bin/sh\nsetsid -f /etc/leftover 1h\nexit 1\n"
 HEALTHY = {"8", "191"}  # promoted, and promoted but degraded
 
 
@@ -25,7 +25,7 @@ def monitors(report: Report) -> None:
     with lab("lk", "--server-module", "on") as it:
         it.wait_for("a primary with two standbys", lambda: it.promoted() == "n1" and it.streaming("n1") == 2)
         it.on("n1", "install", "-d", "/etc/vouch/pgsql.hooks")
-        it.on("n1", "cp", "/bin/sleep", "/usr/local/bin/leftover")
+        it.on("n1", "cp", "/bin/sleep", "/etc/leftover")
         it.put("n1", "/etc/vouch/pgsql.hooks/daemon", HOOK, "755")
         it.put("n1", "/run/monitor_loop.py", (HERE / "monitor_loop.py").read_bytes())
         it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "commit_timeout", "--parameter-value", "20s")
