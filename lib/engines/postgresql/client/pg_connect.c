@@ -110,9 +110,9 @@ static enum vouch_error_code own_login_wait(const struct vouch_config *config,
 		const int is_standby = vouch__pg_is_hot_standby(config);
 		const uint64_t waited = vouch__clock_steady_ms() - began;
 
-		if ((is_standby || is_late) && waited > 0 &&
-		    vouch__pg_blocked_logins_end(config, waited) &&
-		    is_standby && waited >= LOCK_MS)
+		if ((is_standby || is_late) &&
+		    vouch__pg_blocked_logins_end(config, began) && is_standby &&
+		    waited >= LOCK_MS)
 			return lock_report(refusal, error);
 		if (is_late)
 			break;

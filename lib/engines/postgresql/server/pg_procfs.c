@@ -406,11 +406,10 @@ static int is_abandoned(const struct vouch_config *config,
 }
 
 int vouch__pg_blocked_logins_end(const struct vouch_config *config,
-				 uint64_t waited_ms)
+				 uint64_t began_ms)
 {
 	enum { TICK_MS = 20, FORK_MS = 250 };
 	const pid_t postmaster = vouch__pg_postmaster_find(config);
-	const uint64_t began = vouch__clock_steady_ms() - waited_ms;
 	struct child child, own = { 0 };
 	char user[2 * VOUCH_NAME_SIZE];
 	int64_t nearest = INT64_MAX;
@@ -425,7 +424,7 @@ int vouch__pg_blocked_logins_end(const struct vouch_config *config,
 		    (is_blocked = login_is_blocked(&child)) == VOUCH_NO)
 			continue;
 		has_waiter |= is_blocked == VOUCH_YES;
-		later = (int64_t)(vouch__clock_steady_ms() - began) -
+		later = (int64_t)(vouch__clock_steady_ms() - began_ms) -
 			(int64_t)child.age_ms;
 		if (is_abandoned(config, &child, is_blocked)) {
 			(void)kill(child.pid, SIGTERM);
@@ -437,8 +436,8 @@ int vouch__pg_blocked_logins_end(const struct vouch_config *config,
 			own = child;
 		}
 	}
-	return waited_ms == 0 ? has_waiter
-			      : own.pid > 0 && kill(own.pid, SIGTERM) == 0;
+	return began_ms == 0 ? has_waiter
+			     : own.pid > 0 && kill(own.pid, SIGTERM) == 0;
 }
 
 /* Without a query, the sessions that cause the conflict are not known. */

@@ -155,11 +155,11 @@ vouch__pg_recovery_find(const struct vouch_config *config,
 
 /* A login waits for a lock on a catalog before it applies its lock_timeout, and
  * goes on waiting when its client has left. So this terminates the caller's
- * local login, which began `waited_ms` ago, and the members' abandoned ones.
- * Returns true if the caller's login was waiting for a lock. If `waited_ms` is
+ * local login, which began at `began_ms`, and the members' abandoned ones.
+ * Returns true if the caller's login was waiting for a lock. If `began_ms` is
  * 0, the caller has no login, and that of any client counts. */
 int vouch__pg_blocked_logins_end(const struct vouch_config *config,
-				 uint64_t waited_ms);
+				 uint64_t began_ms);
 
 /* Terminates the clients' sessions if they hold up the startup process. */
 void vouch__pg_conflicts_end(const struct vouch_pg_recovery *recovery);
