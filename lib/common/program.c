@@ -155,6 +155,17 @@ static int report_read(int fd, int unreadable)
 							       : unreadable;
 }
 
+static pid_t child_make(const struct vouch_program *program)
+{
+	if (program->remains == VOUCH_STAYS)
+		return vouch__fork_lasting();
+	if (program->remains == VOUCH_NEVER_FORKS)
+		return vouch__fork_signaled(SIGKILL);
+	return vouch__fork_reaped(program->remains,
+				  program->dies_by ? program->dies_by : SIGKILL,
+				  needs_session(program));
+}
+
 int vouch__program_start(const struct vouch_program *program, pid_t *child)
 {
 	int ends[2], failure;
@@ -162,13 +173,7 @@ int vouch__program_start(const struct vouch_program *program, pid_t *child)
 	*child = -1;
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return errno;
-	*child =
-		program->remains == VOUCH_STAYS
-			? vouch__fork_lasting()
-			: vouch__fork_reaped(program->remains,
-					     program->dies_by ? program->dies_by
-							      : SIGKILL,
-					     needs_session(program));
+	*child = child_make(program);
 	if (*child == VOUCH_FORK_REFUSED)
 		failure_report(ends[1], 126);
 	if (*child == 0) {

@@ -46,8 +46,8 @@ struct vouch_program {
 	int exit_unable;
 };
 
-/* Returns 0 once the program is running, or else an errno value. Unless the
- * program stays, `child` is its reaper. */
+/* Returns 0 once the program is running, or else an errno value. If the program
+ * has a reaper, `child` is that reaper. */
 VOUCH_MUST_CHECK int vouch__program_start(const struct vouch_program *program,
 					  pid_t *child);
 

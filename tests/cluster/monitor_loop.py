@@ -64,7 +64,7 @@ def usage_at_rest() -> dict[str, int]:
 
 def main(monitors: int, jobs: list[str]) -> None:
     variables = (QUEUE / "commits.taken").read_bytes()[8:]  # those of Pacemaker's monitor
-    environment = dict(text.split(b"=", 1) for text in variables.split(b"\0") if text)
+    environment = dict(text.partition(b"=")[::2] for text in variables.split(b"\0") if text)
     requests: dict[str, int] = {}
     begun: collections.Counter[str] = collections.Counter()
     codes: collections.Counter[int] = collections.Counter()

@@ -73,6 +73,9 @@ def degraded(report: Report) -> None:
         degrade(it)
         maintenance(it, report)
         report.check("degraded: each node has the background job", it.becomes(lambda: watchers(it) == list(NODES)))
+        report.check("degraded: the replaced jobs leave no zombies",
+                     it.becomes(lambda: all(it.on(node, "pgrep", "--runstates", "Z", "^vouch:", check=False).returncode == 1
+                                            for node in NODES)))
         for node in ("n2", "n3"):
             it.on(node, "install", "-d", "-o", "postgres", "-m", "700", PLACE)
         report.check("degraded: the monitors bring the standbys back", it.becomes(lambda: it.streaming("n1") == 2))

@@ -227,6 +227,25 @@ static void nothing_survives_the_caller(void **state)
 	}
 }
 
+static void a_program_without_a_reaper_dies_with_the_caller(void **state)
+{
+	const struct vouch_deadline deadline = vouch__deadline_in(20000);
+	pid_t command, program;
+	int ends[2];
+
+	(void)state;
+	assert_int_equal(pipe(ends), 0);
+	command = command_start(
+		(struct vouch_program){ .output = ends[1],
+					.remains = VOUCH_NEVER_FORKS },
+		"echo $$; exec sleep 60", NULL);
+	ids_read(ends, &program, 1);
+	assert_int_equal(kill(command, SIGKILL), 0);
+	assert_int_equal(vouch__program_await(command), SIGKILL);
+	while (!vouch__program_has_ended(program))
+		assert_true(vouch__wait(deadline, 10));
+}
+
 /* An overloaded machine may not run the reaper until its patience has ended. */
 static void a_delayed_reaper_still_kills(void **state)
 {
@@ -305,6 +324,8 @@ int main(void)
 		cmocka_unit_test(one_that_is_late_is_ended_with_its_group),
 		cmocka_unit_test(nothing_survives_the_exit_or_the_deadline),
 		cmocka_unit_test(nothing_survives_the_caller),
+		cmocka_unit_test(
+			a_program_without_a_reaper_dies_with_the_caller),
 		cmocka_unit_test(a_delayed_reaper_still_kills),
 		cmocka_unit_test(a_server_is_shut_down_or_stays),
 		cmocka_unit_test(a_resource_agent_may_leave_a_daemon),

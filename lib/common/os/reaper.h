@@ -15,7 +15,9 @@ enum vouch_remains {
 	VOUCH_LEAVES_SERVERS,
 	/* Everything if the program exits by itself, and else the servers. */
 	VOUCH_LEAVES_DAEMONS,
-	VOUCH_STAYS, /* it has no reaper, and may outlive its caller */
+	/* These have no reaper. Only the second may outlive its caller. */
+	VOUCH_NEVER_FORKS,
+	VOUCH_STAYS,
 };
 
 /* The reaper itself gets this, with errno, if its child could not start. */

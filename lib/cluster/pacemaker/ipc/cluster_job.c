@@ -88,7 +88,8 @@ vouch__cluster_tool_run_accepting(const char *const argv[], int accepted,
 				  const char *failure,
 				  struct vouch_error *error)
 {
-	const struct vouch_program program = { .argv = argv };
+	const struct vouch_program program = { .argv = argv,
+					       .remains = VOUCH_NEVER_FORKS };
 	pid_t child;
 	int number = vouch__program_start(&program, &child), status;
 
