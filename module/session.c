@@ -26,6 +26,11 @@ static enum session_kind session_classify(const Port *port)
 		return SESSION_AGENT;
 	if (strcmp(port->user_name, member_role) == 0)
 		return SESSION_MEMBER;
+	/* vouch password has this login while the members' role is unusable. */
+	if (port->peer_cert_valid && port->application_name &&
+	    strcmp(port->application_name, "vouch-probe") == 0 &&
+	    superuser_arg(get_role_oid(port->user_name, true)))
+		return SESSION_MEMBER;
 	return is_operator ? SESSION_OPERATOR : SESSION_CLIENT;
 }
 

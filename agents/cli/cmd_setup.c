@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This file checks the arguments, and prints the results, of the commands that
  * put a database under vouch and that remove vouch again: setup, join, site
- * add, connection-string, adopt and leave. */
+ * add, connection-string, adopt, password and leave. */
 #include "agents/cli/cli.h"
 
 #include <sys/stat.h>
@@ -9,6 +9,7 @@
 #include "authority/begin_history.h"
 #include "commands/commands.h"
 #include "commands/connecting.h"
+#include "commands/password/password.h"
 #include "commands/setup/setup.h"
 #include "common/config.h"
 #include "common/json.h"
@@ -205,6 +206,36 @@ enum cli_status cmd_adopt(struct cli *cli, int argc, char **argv)
 	(void)printf("\nRecorded: epoch %d, timeline %u, contract %s\n",
 		     VOUCH_FIRST_EPOCH, timeline, contract);
 	return CLI_DONE;
+}
+
+enum cli_status cmd_password(struct cli *cli, int argc, char **argv)
+{
+	char password[VOUCH_PG_PASSWORD_SIZE];
+	struct vouch_error error = { 0 };
+
+	(void)argv;
+	/* The argument is not repeated: it may be the password. */
+	if (argc != 0)
+		return cli_usage(cli,
+				 "password takes no argument. To choose the "
+				 "password, use --password-file=FILE",
+				 "");
+	if (cli->password_file &&
+	    secret_read(cli->password_file, "New password: ", password,
+			sizeof(password), &error) != VOUCH_OK)
+		return cli_finish(cli, error.code, &error);
+	if (cli->password_file && password[0] == '\0')
+		return cli_usage(cli,
+				 "the password is empty. To have vouch "
+				 "generate one, omit --password-file",
+				 "");
+	CLI_TRY(site_holder_configure(cli, NULL));
+	return cli_steps_finish(
+		cli,
+		vouch__password(&cli->call,
+				cli->password_file ? password : NULL,
+				cli->without_rewind, &error),
+		&error);
 }
 
 enum cli_status cmd_leave(struct cli *cli, int argc, char **argv)

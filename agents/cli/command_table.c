@@ -353,6 +353,22 @@ const struct cli_command cli_commands[] = {
 		.no = "a file has an error, or a server was not reached",
 	},
 	{
+		.name = "password",
+		.group = PLANNED,
+		.run = cmd_password,
+		.help = "change the replication password, or repair its role",
+		.more = "Run this command as root on any node. It shows its "
+			"plan, and asks for confirmation. If it is "
+			"interrupted, run it again.\n\n"
+			"If the role is damaged, the command repairs it, and "
+			"keeps the password of the passfile. Without a "
+			"primary, the members first log in with a temporary "
+			"certificate, until a promotion is proven.",
+		.example = "vouch password",
+		.yes = "the role has the password",
+		.no = "refused, or incomplete",
+	},
+	{
 		.name = "restart",
 		.group = PLANNED,
 		.run = cmd_restart,
@@ -1000,7 +1016,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "password-file",
 		.value = "FILE",
-		.commands = "setup",
+		.commands = "setup password",
 		.help = "read the replication password from FILE (default: a "
 			"random password)",
 		.more = "The file has one line, with any characters. Use - for "
@@ -1034,7 +1050,7 @@ const struct cli_option cli_table[] = {
 	},
 	{
 		.name = "without-rewind",
-		.commands = "setup",
+		.commands = "password setup",
 		.help = "do not grant the privileges that pg_rewind needs",
 		.more = "A diverged node is then always re-cloned.",
 		FLAG(without_rewind),
@@ -1056,7 +1072,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "dry-run",
 		.commands = "setup join leave site contract member restart "
-			    "switchover assert-down",
+			    "switchover assert-down password",
 		.help = "only show the plan",
 		FLAG(call.dry_run),
 	},
@@ -1111,7 +1127,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "yes",
 		.commands = "contract member rejoin restart switchover setup "
-			    "join leave site assert-down",
+			    "join leave site assert-down password",
 		.help = "do not ask for confirmation",
 		FLAG(call.yes),
 	},
@@ -1336,6 +1352,14 @@ const struct cli_option cli_table[] = {
 		.value = "SECONDS",
 		.commands = "reload",
 		.help = "timeout for each server (default: 10)",
+		.take = take_call,
+	},
+	{
+		.name = "timeout",
+		.value = "SECONDS",
+		.commands = "password",
+		.help = "timeout for each wait (default: 60, or 180 for a "
+			"primary)",
 		.take = take_call,
 	},
 	{

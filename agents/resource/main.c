@@ -4,6 +4,7 @@
  * runs one action.
  */
 #include "authority/members.h"
+#include "commands/password/password.h"
 #include "commands/policies.h"
 #include "common/libraries/libraries.h"
 #include "common/privilege.h"
@@ -127,6 +128,7 @@ static int agent_load(struct agent *agent, const char *action,
 	}
 	agent->engine = vouch__engine_find("postgresql");
 	agent->policy = agent_policy;
+	agent->password_serve = vouch__password_serve;
 	agent->give_way = vouch__give_way;
 	if (!is_monitor && !may_do_without_libpq(action) &&
 	    vouch__libpq_await(libpq, &error) != VOUCH_OK)

@@ -21,6 +21,7 @@ typedef union __attribute__((transparent_union)) {
 	struct leave *leave;
 	struct contract_setting *contract;
 	struct change *member;
+	struct password_run *password;
 } vouch_step_state;
 typedef enum vouch_error_code vouch_step_work(vouch_step_state state);
 

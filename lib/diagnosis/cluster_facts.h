@@ -109,6 +109,8 @@ struct vouch_facts {
 	char silence[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];
 	/* Its server runs, and this is why it does not answer. */
 	enum vouch_server_refusal refusals[VOUCH_NODES_MAX];
+	/* vouch password would repair the cause in `silence`. */
+	uint8_t rejects_role[VOUCH_NODES_MAX];
 	/* The node's agent waits until the cause in `silence` is fixed. */
 	uint8_t awaits_fix[VOUCH_NODES_MAX];
 	/* The node's agent re-clones it, because a new history has begun. */

@@ -342,6 +342,16 @@ static int replay_stands(struct vouch_context *context,
 	       stands(context, deadline, snapshot, i, 1);
 }
 
+/* The first text is vouch's, and the others are PostgreSQL's. */
+static int blames_role(const char *error)
+{
+	return strstr(error, "has the wrong password") ||
+	       strstr(error, "FATAL:  role \"") ||
+	       strstr(error, "to start walsender") ||
+	       strstr(error, "to start WAL sender") ||
+	       strstr(error, "permission denied for database");
+}
+
 /* The members are the first of the evidence's nodes. */
 static void members_describe(struct vouch_context *context,
 			     struct vouch_deadline deadline,
@@ -383,6 +393,11 @@ static void members_describe(struct vouch_context *context,
 		if (facts->refusals[i] == VOUCH_REFUSAL_NONE &&
 		    refuses_questions(context, deadline, snapshot, i))
 			facts->refusals[i] = VOUCH_REFUSAL_ENTRY;
+		facts->rejects_role[i] =
+			facts->refusals[i] == VOUCH_REFUSAL_ENTRY &&
+			snapshot->config->passfile[0] != '\0' &&
+			strcmp(snapshot->config->manager, "none") != 0 &&
+			blames_role(snapshot->silences[i].text);
 		if (down->condition == VOUCH_PRESENT)
 			VOUCH_COPY(facts->fix[i], down->fix);
 	}

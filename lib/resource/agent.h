@@ -40,6 +40,9 @@ struct agent {
 	void (*cluster_adapt)(struct vouch_context *context);
 	/* Only the resource agent can run the commands of the policies. */
 	void (*policy)(struct agent *agent);
+	/* It alone takes part in vouch password. */
+	enum vouch_error_code (*password_serve)(struct vouch_context *,
+						struct vouch_error *);
 	/* This is vouch__give_way(), which lies above this layer. */
 	void (*give_way)(const struct vouch_config *config, vouch_tell *log);
 	const struct agent_promotion *promotion;
@@ -317,6 +320,8 @@ void agent_upgrade_answer(struct agent *agent, struct vouch_context *context);
 /* Records the other members' WAL positions (records/peers/peer_positions.h). It
  * reports the reason and returns false if the record cannot be written. */
 int agent_note_others(struct agent *agent);
+/* Has the worker check whether vouch password has a request. */
+void agent_password_request(const struct agent *agent);
 /* Sets a standby's promotion score again if Pacemaker has lost it. */
 void agent_score_keep(struct vouch_context *context, struct agent *agent);
 

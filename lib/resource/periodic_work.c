@@ -9,6 +9,7 @@
 #include "resource/veto_checks.h"
 #include "authority/members.h"
 #include "common/crc32c.h"
+#include "common/privilege.h"
 #include "records/authority/operator_records.h"
 #include "records/peers/peer_positions.h"
 #include "records/history/present_history.h"
@@ -256,6 +257,29 @@ enum ocf_exitcode agent_readiness_publish(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
+void agent_password_request(const struct agent *agent)
+{
+	if (agent->password_serve && agent->config.passfile[0] != '\0' &&
+	    vouch__state_is_there(&agent->config, VOUCH_FILE_SEEN) != VOUCH_NO)
+		agent_job_request(AGENT_JOB_PASSWORD);
+}
+
+enum ocf_exitcode agent_password_serve(struct agent *agent)
+{
+	VOUCH_OWNED_CONTEXT(context) = { .config = &agent->config,
+					 .engine = agent->engine };
+
+	return agent->password_serve &&
+			       AGENT_WARN(vouch__privilege_lower(&agent->config,
+								 &warning)) &&
+			       AGENT_WARN(agent_cluster_open(agent, &context,
+							     &warning)) &&
+			       AGENT_WARN(agent->password_serve(&context,
+								&warning))
+		       ? PCMK_OCF_OK
+		       : PCMK_OCF_UNKNOWN_ERROR;
+}
+
 enum ocf_exitcode agent_renew(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
@@ -286,6 +310,7 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	}
 	vouch__context_close(&context);
 	checks_publish(agent, 1);
+	agent_password_request(agent);
 	vouch__questions_end(agent->engine);
 	if (code == VOUCH_OK) {
 		writers_record(agent);

@@ -23,6 +23,7 @@ static VOUCH_TABLE(shape, vouch_readiness,
 	FIELD(accepts_collations, "accepts_collations", FLAG),
 	FIELD(missing.place, "missing", NAME),
 	FIELD(missing.may_return, "may_return", FLAG),
+	FIELD(takes_password, "takes_password", FLAG),
 );
 
 /* The query for the collation versions also tests the login. */
@@ -123,6 +124,7 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 		.at_s = (uint64_t)vouch__clock_ms() / 1000,
 		.accepts_collations =
 			context->config->text_order_accepted == VOUCH_YES,
+		.takes_password = 1,
 	};
 	struct vouch_error why = { 0 };
 	char text[VOUCH_NOTES_SIZE];

@@ -25,6 +25,7 @@ struct vouch_readiness {
 	struct vouch_text_order collations;
 	int accepts_collations; /* text_order=accept */
 	struct vouch_missing missing;
+	int takes_password; /* its release has vouch password */
 };
 
 VOUCH_MUST_CHECK enum vouch_error_code

@@ -224,6 +224,15 @@
 	  "WAL that the archive lacks, saved while the data directory is "     \
 	  "replaced",                                                          \
 	  "when the node is a standby again")                                  \
+	X(PASSWORD, "password", 0, "vouch password and the worker",            \
+	  "the worker, and the other site",                                    \
+	  "the last request of vouch password, which is encrypted", "never")   \
+	X(PASSWORD_LOCK, "password-lock", 0, "vouch password and the worker",  \
+	  "the worker", "prevents concurrent changes of the logins", "never")  \
+	X(LOGINS, "password.*", 0, "vouch password and the worker",            \
+	  "every connection to a member, and the server",                      \
+	  "other passwords, and a temporary certificate",                      \
+	  "when every server accepts the password of the passfile")            \
 	X(SITE_NOTICE, "site-notice", 0, "vouch site",                         \
 	  "the server, for the nodes of both sites",                           \
 	  "which site is the primary site, and its seal, with a signature",    \

@@ -3,12 +3,18 @@
 import json
 import re
 
+import pytest
 from anew import NODES, PGDATA
 from labtest import PG_BIN
 from leaving import is_left, leave
 from manual import troubles
-from shared_cluster import await_standbys, await_status, parameter, under_load, vouch
+from shared_cluster import SharedCluster, await_standbys, await_status, parameter, under_load, vouch
 from standbys import FUNCTIONS, counted, listed, started, stopped
+
+
+@pytest.fixture(scope="module")
+def shared_cluster():
+    return SharedCluster("--server-module", "on", "--passwords")
 
 
 def configure(it, line):
@@ -46,6 +52,20 @@ def test_reload(cluster, report):
     configure(cluster, "work_mem = 9MB")
     report.command("the command succeeds", vouch(cluster, "n2", "reload"))
     report.check("every server has the setting", shown(cluster, "work_mem") == {"9MB"}, shown(cluster, "work_mem"))
+
+
+def test_password(cluster, report):
+    def passfiles():
+        return {cluster.on(node, "cat", "/etc/vouch/passfile").stdout for node in NODES}
+
+    old = passfiles()
+    cluster.sql("n1", "alter role vouch password 'of the dump of another cluster'")
+    await_status(cluster, report, "n3", "run on n3: vouch password")
+    report.command("the command repairs the role", vouch(cluster, "n3", "--yes", "password"), prints="is repaired")
+    report.check("the repair keeps the password", passfiles() == old)
+    report.command("the command changes the password", vouch(cluster, "n2", "--yes", "password"), prints="has a new password")
+    report.check("every node has the new password", len(passfiles()) == 1 and passfiles() != old)
+    await_status(cluster, report, "n3", "either can take over")
 
 
 def test_restart(cluster, report):

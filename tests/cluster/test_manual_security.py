@@ -8,7 +8,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import ETC, NODES, fresh_lab, scripted, set_up, survives  # noqa: E402
+from fresh import ETC, NODES, at_terminal, fresh_lab, scripted, set_up, survives  # noqa: E402
 from labtest import TOP, Lab, Report, main  # noqa: E402
 from manual import commands, step, troubles, typed  # noqa: E402
 
@@ -72,16 +72,11 @@ def replace_certificate(report: Report, it: Lab) -> None:
 
 
 def rotate_password(report: Report, it: Lab) -> None:
-    write, protect, change, move, doctor = commands("security.md", "Rotate the replication password")
+    (change,), doctor = commands("security.md", "Rotate the replication password"), "vouch doctor"
     known = {node: troubles(typed(it, node, doctor).stdout) for node in NODES}
     it.on("n2", "cp", "-p", "/etc/vouch/passfile", "/etc/vouch/passfile.old")
     before = it.sql("n1", SENDERS + " order by 1")
-    step(report, it, ("n1",), write)
-    for node in NODES[1:]:
-        it.put(node, "/etc/vouch/passfile.new", it.on("n1", "cat", "/etc/vouch/passfile.new").stdout.encode())
-    step(report, it, NODES[1:], protect)
-    step(report, it, ("n1",), change)
-    step(report, it, NODES, move)
+    at_terminal(it, "n3", change)
     for node in NODES:
         report.check("password: %s accepts the new one" % node, it.becomes(lambda node=node: login(it, node, "") == "1"))
         said = login(it, node, "passfile=/etc/vouch/passfile.old")

@@ -58,6 +58,20 @@ int join_token_draw(struct join_token *token)
 	       join_token_parse(token, letters);
 }
 
+int join_token_derive(struct join_token *token, const char *password,
+		      const char *salt)
+{
+	char letters[LETTERS + 1] = "";
+
+	if (PKCS5_PBKDF2_HMAC(password, -1, (const unsigned char *)salt,
+			      (int)strlen(salt), 4096, EVP_sha256(), LETTERS,
+			      (unsigned char *)letters) != 1)
+		return 0;
+	for (size_t i = 0; i < LETTERS; i++)
+		letters[i] = alphabet[letters[i] & 31];
+	return join_token_parse(token, letters);
+}
+
 static int derive(const struct join_token *token, const char *purpose,
 		  unsigned char key[KEY])
 {

@@ -108,6 +108,9 @@ struct join_token {
 int join_token_draw(struct join_token *token);
 /* Capitals, blanks and hyphens do not matter. */
 int join_token_parse(struct join_token *token, const char *typed);
+/* Derives a token from a password, as slowly as PostgreSQL hashes one. */
+int join_token_derive(struct join_token *token, const char *password,
+		      const char *salt);
 int join_token_password(const struct join_token *token,
 			char password[JOIN_PASSWORD_SIZE]);
 /* AES-256-GCM, in hexadecimal; free() the result. */
@@ -117,5 +120,11 @@ char *join_token_decrypt(const struct join_token *token,
 
 /* Random letters and digits, five bits each. */
 int secret_draw(char *text, size_t length);
+
+/* Replaces the passfile, as root if only root can modify its directory. With
+ * `keeps`, the former file stays beside it. */
+VOUCH_MUST_CHECK enum vouch_error_code
+passfile_store(const struct vouch_config *config, const char *text, int keeps,
+	       struct vouch_error *error);
 
 #endif

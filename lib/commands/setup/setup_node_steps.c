@@ -53,20 +53,28 @@ enum vouch_error_code setup_root_write(struct setup_run *it,
 				       &it->error);
 }
 
-enum vouch_error_code setup_passfile_write(struct setup_run *it,
-					   const char *text, int keeps)
+enum vouch_error_code passfile_store(const struct vouch_config *config,
+				     const char *text, int keeps,
+				     struct vouch_error *error)
 {
 	struct vouch_whole_file file = {
-		.path = it->config->passfile,
+		.path = config->passfile,
 		.text = text,
 		.mode = 0600,
-		.owner = it->config,
+		.owner = config,
 		.keeps = keeps,
 	};
 
 	return is_roots_place(file.path)
-		       ? setup_root_write(it, &file)
-		       : vouch__whole_write(&file, &it->error);
+		       ? vouch__privilege_borrow(config, file_write, &file,
+						 error)
+		       : vouch__whole_write(&file, error);
+}
+
+enum vouch_error_code setup_passfile_write(struct setup_run *it,
+					   const char *text, int keeps)
+{
+	return passfile_store(it->config, text, keeps, &it->error);
 }
 
 int setup_parameters_are_due(struct setup_run *it, char *text)

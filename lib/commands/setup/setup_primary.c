@@ -151,7 +151,7 @@ static enum vouch_error_code password_review(struct setup_run *it)
 			it,
 			"%s has a different password for role %s, and this "
 			"command does not change passwords. Omit "
-			"--password-file",
+			"--password-file, or use vouch password",
 			it->config->passfile, it->config->repl_user);
 	if (it->seen.join_role == VOUCH_PG_ROLE_OTHERS)
 		return setup_refuse(

@@ -9,6 +9,7 @@
 #include "commands/members.h"
 #include "commands/site/site.h"
 #include "common/crc32c.h"
+#include "commands/password/password.h"
 #include "common/file_system.h"
 #include "common/log_line.h"
 #include "common/program.h"
@@ -385,15 +386,44 @@ static enum vouch_error_code notice_path(const struct vouch_config *config,
 enum vouch_error_code site_notice_put(struct site_run *it)
 {
 	char path[PATH_MAX], text[SITE_TEXT_SIZE];
+	VOUCH_OWNED_TEXT(request) = NULL;
 
+	it->notice.password = password_last_serial(it->config);
+	request = password_last_text(it->config);
 	it->notice.at_ms = (uint64_t)vouch__clock_ms();
 	it->notice.is_sure = vouch__site_is_sure(it->config);
 	VOUCH_TRY(notice_path(it->config, path, &it->error));
 	VOUCH_TRY(site_notice_sign(it->config, &it->notice, text, &it->error));
+	/* The request needs no signature: only a member can encrypt one. */
+	VOUCH_TRY(vouch__build(text + strlen(text), sizeof(text) - strlen(text),
+			       &it->error, "%s", request ? request : ""));
 	return vouch__whole_write(&(struct vouch_whole_file){ .path = path,
 							      .text = text,
 							      .mode = 0600 },
 				  &it->error);
+}
+
+/* Takes part in a `vouch password` of the other site. */
+static void password_follow(struct site_run *it)
+{
+	const struct site_view *view = &it->view;
+	struct vouch_error error = { 0 };
+	uint32_t from = 0;
+	uint64_t newest = password_last_serial(it->config);
+
+	for (uint32_t i = view->own_count; i < view->both.member_count; i++)
+		if (view->answers[i].notice.password > newest) {
+			newest = view->answers[i].notice.password;
+			from = i;
+		}
+	if (from == 0)
+		return;
+	if (password_request_fetch(&it->context, &view->both.members[from],
+				   &error) == VOUCH_OK &&
+	    vouch__password_tend(&it->context, &error) == VOUCH_OK)
+		it->again_ms = 1;
+	else
+		site_log(error.text);
 }
 
 /* `vouch member` at the other site changes whom this one asks and lets in. */
@@ -512,6 +542,7 @@ static enum vouch_error_code round_run(struct site_run *it)
 		score_keep(it);
 		site_access_keep(it);
 		members_keep(it);
+		password_follow(it);
 	}
 	seen_keep(it);
 	return code;

@@ -71,8 +71,14 @@ static void attribute_examine(struct detection *it, enum vouch_answer has,
 		    "the role %s %s, so the nodes cannot query each other, and "
 		    "no failover is possible",
 		    role, lack);
-		fix(it, "On the primary, run: psql -c '%s ROLE \"%s\" %s'",
-		    verb, role, attribute);
+		if (it->snapshot->config->passfile[0] &&
+		    strcmp(it->snapshot->config->manager, "none") != 0)
+			fix(it, "On %s, run: vouch password",
+			    it->snapshot->config->node);
+		else
+			fix(it,
+			    "On the primary, run: psql -c '%s ROLE \"%s\" %s'",
+			    verb, role, attribute);
 	}
 }
 

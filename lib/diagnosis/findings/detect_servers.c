@@ -129,6 +129,18 @@ static void silence_report(struct detection *it)
 		    "run "
 		    "on %s: vouch status",
 		    name);
+	else if (snapshot->scene.rejects_role[i] &&
+		 members_primary(config, snapshot->probes) >=
+			 config->member_count)
+		fix(it,
+		    "An ALTER ROLE, as in a dump, may have changed the role. "
+		    "On %s, run: vouch password",
+		    config->node);
+	else if (snapshot->scene.rejects_role[i])
+		fix(it,
+		    "The primary accepts this login, so %s has yet to replay "
+		    "a change of the role. Check its replication.",
+		    name);
 	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
 		 strstr(why, "pg_hba.conf"))
 		fix(it,

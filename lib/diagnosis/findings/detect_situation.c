@@ -945,6 +945,17 @@ int detect_login_is_rejected(struct detection *it)
 	       it->facts->refusals[it->node] == VOUCH_REFUSAL_ENTRY;
 }
 
+/* The role is the same on all servers, whether or not one is the primary. */
+int detect_role_is_rejected(struct detection *it)
+{
+	for (uint8_t i = 0; i < VOUCH_NODES_MAX && is_without(it->facts); i++)
+		if (it->facts->rejects_role[i]) {
+			add(it->about, i);
+			return FOUND;
+		}
+	return NOT_FOUND;
+}
+
 /* A server that rejects vouch's login may still be the primary. */
 int detect_shut_out(struct detection *it)
 {

@@ -492,6 +492,13 @@ ROW(detect_down_alone, ONCE, FIRST_LINE(85, "down-here"),
 	      "To start that server as a standby, run on @h:" },
     .command = "@m", .on = 'h',
     .from = "server: stopped")
+ROW(detect_role_is_rejected, ONCE, FIRST_LINE(98, "shut-out"),
+    .says = { "It is unknown whether there is a primary: PostgreSQL on @1 "
+	      "rejects the replication role or its password.",
+	      "The error is: @q",
+	      "To repair the role and the password files, run on @h:" },
+    .command = "vouch password", .on = 'h',
+    .from = "rule 340 ATTEST_ABSENT")
 ROW(detect_shut_out, ONCE, FIRST_LINE(100, "shut-out"),
     .says = { "It is unknown whether @1 is the primary: PostgreSQL on @1 "
 	      "rejects vouch's login or query.",

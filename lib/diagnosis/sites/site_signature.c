@@ -7,7 +7,7 @@
 
 #include "common/file_system.h"
 #include "common/json.h"
-#include "engines/postgresql/admin/setup.h"
+#include "engines/postgresql/client/logins.h"
 
 #define SALT "vouch site notice 1"
 #define BLANKS " \t\r\n"
@@ -109,6 +109,15 @@ enum vouch_error_code site_notice_read(const struct vouch_config *config,
 					"the content was not written by 'vouch "
 					"site', or is truncated");
 	VOUCH_TRY(digest_make(config, begin, length, digits, error));
+	/* During vouch password, the signer may have another password. */
+	for (int i = 1; CRYPTO_memcmp(digits, signature, DIGITS) != 0; i++) {
+		VOUCH_OWNED(struct vouch_config, login) =
+			vouch__pg_login_get(config, i);
+
+		if (!login)
+			break;
+		VOUCH_TRY(digest_make(login, begin, length, digits, error));
+	}
 	if (CRYPTO_memcmp(digits, signature, DIGITS) != 0)
 		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,

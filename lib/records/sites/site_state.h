@@ -75,6 +75,8 @@ struct vouch_site_notice {
 	uint32_t seal_timeline, seal_crc;
 	uint64_t seal_lsn;
 	int lacks_seal; /* it is due, but a pushed CIB may have removed it */
+
+	uint64_t password; /* the last round of vouch password on the node */
 };
 extern const struct vouch_shape vouch__site_notice_shape;
 

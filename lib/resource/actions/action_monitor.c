@@ -321,6 +321,8 @@ void agent_monitor_finish(struct agent_run *run)
 	if (run->action == AGENT_PROBE && is_announced(run) &&
 	    agent_records_open(run))
 		receipt_give(run);
+	if (run->action == AGENT_PROBE)
+		agent_password_request(run->agent);
 	agent_grant_watch_keep(run);
 	agent_policy_keep(run);
 	if (run->action == AGENT_MONITOR) {

@@ -89,7 +89,7 @@ static void request_log(enum agent_job job)
 	    job == AGENT_JOB_COMMITS || job == AGENT_JOB_GIVE_WAY ||
 	    job == AGENT_JOB_PEER_CONFIRM || job == AGENT_JOB_ARCHIVE ||
 	    job == AGENT_JOB_GRANTS || job == AGENT_JOB_READINESS ||
-	    job == AGENT_JOB_WITHDRAW)
+	    job == AGENT_JOB_WITHDRAW || job == AGENT_JOB_PASSWORD)
 		return;
 	VOUCH_PRINT(text, "the agent requests the background job \"%s\"",
 		    agent_job_names[job]);

@@ -50,6 +50,7 @@ enum { AGENT_KEPT_SCORE_S = 5 };
 	X(DEGRADED, "degraded", agent_degraded_watch, REPLACES, 0, 0) \
 	X(PEER_CONFIRM, "resumed", agent_peer_confirm, IS_DROPPED, 0, 10) \
 	X(ARCHIVE, "archive", agent_backlog_process, WAITS, 0, 60) \
+	X(PASSWORD, "password", agent_password_serve, WAITS, 0, 0) \
 	X(SITE, "site", agent_site_tend, IS_DROPPED, 0, 10) \
 	X(RECLONE, "re-clone", agent_reclone, IS_DROPPED, 0, 10)
 // clang-format on

@@ -3,6 +3,7 @@
 
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/credentials.h"
+#include "engines/postgresql/client/logins.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
@@ -352,15 +353,15 @@ static int is_of_trigger(const char *state)
 							 "55000", "57P0"));
 }
 
-enum { DATABASE_PAIR = 3 }; /* of those that member_connect() adds */
+enum { DATABASE_PAIR = 3 }; /* of those that login_try() adds */
 
 /* A mistyped database, or one that was dropped, is no reason to lose sight of a
  * server: what vouch asks it stands in any database. */
 static enum vouch_error_code
-member_connect(const char *replication, const struct vouch_config *config,
-	       const struct vouch_member *member,
-	       const struct vouch_pg_patience *patience, PGconn **connection,
-	       struct vouch_pg_refusal *refusal, struct vouch_error *error)
+login_try(const char *replication, const struct vouch_config *config,
+	  const struct vouch_member *member,
+	  const struct vouch_pg_patience *patience, PGconn **connection,
+	  struct vouch_pg_refusal *refusal, struct vouch_error *error)
 {
 	/* Login triggers are skipped. pg_epoch.c grants the privilege for that; before
 	 * the grant, and during a major upgrade, the other options are tried too. */
@@ -403,6 +404,109 @@ member_connect(const char *replication, const struct vouch_config *config,
 			  VOUCH_IGNORED) == VOUCH_OK
 		       ? VOUCH_OK
 		       : code;
+}
+
+static int is_login_refused(const struct vouch_pg_refusal *refusal)
+{
+	return refusal->password_missing ||
+	       vouch__starts_with_any(refusal->state,
+				      VOUCH_LIST("28", "42501"));
+}
+
+/* Tries the further logins from `first` to `last` (logins.h). Returns the
+ * configuration of the one that has succeeded, or NULL; free() it. */
+static struct vouch_config *
+others_try(const char *replication, const struct vouch_config *config,
+	   const struct vouch_member *member, int first, int last,
+	   struct vouch_deadline deadline, PGconn **connection)
+{
+	const struct vouch_pg_patience patience = { deadline, deadline };
+	struct vouch_pg_refusal refusal;
+	struct vouch_config *login;
+
+	for (int i = first;
+	     i <= last && (login = vouch__pg_login_get(config, i)); i++) {
+		if (login_try(replication, login, member, &patience, connection,
+			      &refusal, VOUCH_IGNORED) == VOUCH_OK)
+			return login;
+		free(login);
+	}
+	return NULL;
+}
+
+/* The passfile's login decides the error. The certificate takes precedence,
+ * because the members' role may log in and yet lack its privileges. */
+static enum vouch_error_code
+member_connect(const char *replication, const struct vouch_config *config,
+	       const struct vouch_member *member,
+	       const struct vouch_pg_patience *patience, PGconn **connection,
+	       struct vouch_pg_refusal *refusal, struct vouch_error *error)
+{
+	struct vouch_error why = { 0 };
+	const enum vouch_error_code code =
+		login_try(replication, config, member, patience, connection,
+			  refusal, &why);
+	VOUCH_OWNED(struct vouch_config, login) = NULL;
+	PGconn *other = NULL;
+
+	if (code == VOUCH_OK || refusal->state[0] || refusal->password_missing)
+		login = others_try(
+			replication, config, member, VOUCH_PG_LOGIN_CERTIFICATE,
+			VOUCH_PG_LOGIN_CERTIFICATE, patience->answered, &other);
+	if (!login && code != VOUCH_OK && is_login_refused(refusal))
+		login = others_try(replication, config, member, 1,
+				   VOUCH_PG_LOGINS_MAX, patience->answered,
+				   &other);
+	if (login) {
+		vouch__pg_close(connection);
+		*connection = other;
+	} else if (code != VOUCH_OK && error) {
+		*error = why;
+	}
+	return login ? VOUCH_OK : code;
+}
+
+enum vouch_error_code vouch__pg_password_check(
+	const struct vouch_config *config, const struct vouch_member *member,
+	struct vouch_deadline deadline, struct vouch_error *error)
+{
+	const struct vouch_pg_patience patience = { deadline, deadline };
+	struct vouch_pg_refusal refusal;
+	VOUCH_OWNED(struct vouch_config, login) = NULL;
+	VOUCH_PG_CONNECTION(connection);
+
+	if (login_try("database", config, member, &patience, &connection,
+		      &refusal, error) == VOUCH_OK)
+		return VOUCH_OK;
+	if (!is_login_refused(&refusal))
+		return VOUCH_E_ENGINE;
+	login = others_try("database", config, member, 1, VOUCH_PG_LOGINS_MAX,
+			   deadline, &connection);
+	return login ? VOUCH_E_STATE : VOUCH_E_PERMISSION;
+}
+
+struct vouch_config *vouch__pg_login_choose(const struct vouch_config *config,
+					    const struct vouch_member *member)
+{
+	const struct vouch_deadline deadline =
+		vouch__deadline_in(config->probe_timeout_ms);
+	const struct vouch_pg_patience patience = { deadline, deadline };
+	struct vouch_pg_refusal refusal;
+	struct vouch_config *login;
+	VOUCH_PG_CONNECTION(connection);
+
+	if (!member || !vouch__pg_login_exists(config, 1) ||
+	    login_try("true", config, member, &patience, &connection, &refusal,
+		      VOUCH_IGNORED) == VOUCH_OK ||
+	    !refusal.state[0])
+		return NULL;
+	login = others_try("true", config, member, 1, VOUCH_PG_LOGINS_MAX,
+			   deadline, &connection);
+	return login ? login
+		     : others_try("true", config, member,
+				  VOUCH_PG_LOGIN_CERTIFICATE,
+				  VOUCH_PG_LOGIN_CERTIFICATE, deadline,
+				  &connection);
 }
 
 enum vouch_error_code

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/client/credentials.h"
+#include "engines/postgresql/client/logins.h"
 
 #define HOW_TO_WRITE "in a password file, write \\: for ':' and \\\\ for '\\'"
 
@@ -72,6 +73,52 @@ char *vouch__pg_passfile_password(const struct vouch_config *config,
 		}
 	}
 	return NULL;
+}
+
+/* Returns the password of a line that libpq may use for a member, or NULL. */
+static const char *members_password(const struct vouch_config *config,
+				    const char *line)
+{
+	const char *found = NULL;
+
+	for (uint32_t i = 0; i < 2 * config->member_count && !found; i++)
+		found = password_find(line, config, &config->members[i / 2],
+				      i % 2 ? REPLICATION : config->database);
+	return found;
+}
+
+char *vouch__pg_passfile_change(const struct vouch_config *config,
+				const char *before, const char *password)
+{
+	VOUCH_OWNED_TEXT(own) =
+		vouch__pg_password_add("", config->repl_user, password);
+	VOUCH_OWNED_TEXT(copy) = strdup(before);
+	char *rest = copy;
+	int is_written = 0;
+
+	if (!own || !copy)
+		return NULL;
+	VOUCH_TEXT_STREAM(out, text);
+
+	for (const char *line;
+	     (line = strsep(&rest, "\n")) && (rest || *line);) {
+		const char *old = members_password(config, line);
+		const int length = old ? (int)(old - line) : 0;
+
+		/* A line for every role stays, behind one for this role. */
+		if (old && memcmp(old - 3, ":*:", 3) != 0) {
+			(void)fprintf(out, "%.*s%s", length, line,
+				      members_password(config, own));
+			is_written = 1;
+			continue;
+		}
+		if (old && !is_written)
+			is_written = fputs(own, out) >= 0;
+		(void)fprintf(out, "%s\n", line);
+	}
+	if (!is_written)
+		(void)fputs(own, out);
+	return vouch__stream_finish(out, &text);
 }
 
 /* A line that fits, and its password. */

@@ -6,6 +6,7 @@
  * directory.
  */
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/client/logins.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/rejoin/rejoin.h"
@@ -21,11 +22,12 @@ enum { PATH_ROOM = VOUCH_PATH_SIZE + 64, PAUSE_MS = 200 };
 #define CHECKSUMS_DIFFER                                                       \
 	"this node and the primary have different settings for data checksums"
 
-enum vouch_error_code vouch__pg_source_make(const struct vouch_config *config,
+enum vouch_error_code vouch__pg_source_make(const struct vouch_config *own,
 					    const struct vouch_member *member,
 					    char text[VOUCH_PG_SOURCE_ROOM],
 					    struct vouch_error *error)
 {
+	VOUCH_PG_LOGIN(config, own, member);
 	char passfile[2 * sizeof(config->passfile)], *to = passfile;
 	const int has_passfile = config->passfile[0] != '\0';
 

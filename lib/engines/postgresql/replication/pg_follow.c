@@ -11,6 +11,7 @@
 #include <signal.h>
 
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/client/logins.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/datadir/unlogged.h"
@@ -59,7 +60,8 @@ static enum vouch_error_code service_write(const struct vouch_config *config,
 					   const char *name,
 					   struct vouch_error *error)
 {
-	VOUCH_OWNED_TEXT(text) = vouch__pg_service_file(config, primary, name);
+	VOUCH_PG_LOGIN(login, config, primary);
+	VOUCH_OWNED_TEXT(text) = vouch__pg_service_file(login, primary, name);
 	VOUCH_OWNED_FD(lock) = -1;
 
 	if (text == NULL)
@@ -145,26 +147,33 @@ place_make(const struct vouch_config *config, struct vouch_member *member,
 		       : vouch__error_prefix(error, "%s", member->name);
 }
 
-enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
-					      struct vouch_error *error)
+/* A disconnection may have replaced the file while the login was chosen. */
+static enum vouch_error_code access_write(const struct vouch_config *config,
+					  const struct vouch_member *upstream,
+					  char *rest, struct vouch_error *error)
 {
-	char before[SERVICE_ROOM], *rest = before, *line;
+	VOUCH_PG_LOGIN(login, config, upstream);
+	char now[SERVICE_ROOM], *line;
 	VOUCH_OWNED_TEXT(text) = NULL;
+	VOUCH_OWNED_FD(lock) = -1;
 	size_t size;
 	FILE *out;
-	enum vouch_error_code code = vouch__pg_text_read(
-		config, VOUCH_PG_SERVICE_FILE, before, sizeof(before), error);
 
-	if (code == VOUCH_E_NOT_FOUND) /* the next start writes it */
+	VOUCH_TRY(vouch__pg_directory_lock(config, "global",
+					   vouch__deadline_in(HELD_UP_MS),
+					   &lock, error));
+	VOUCH_TRY(vouch__pg_text_read(config, VOUCH_PG_SERVICE_FILE, now,
+				      sizeof(now), error));
+	if (strcmp(now, rest) != 0 && login != config)
 		return VOUCH_OK;
-	VOUCH_TRY(code);
+	rest = now;
 	out = open_memstream(&text, &size);
 	if (out == NULL)
 		return VOUCH_NO_MEMORY(error);
 	while ((line = strsep(&rest, "\n")) != NULL)
 		if (line[0] != '\0' && !vouch__pg_service_is_access(line))
 			fprintf(out, "%s\n", line);
-	vouch__pg_service_put_access(config, out);
+	vouch__pg_service_put_access(login, out);
 	if (fclose(out) != 0)
 		return VOUCH_NO_MEMORY(error);
 	return vouch__pg_file_replace(config, VOUCH_PG_SERVICE_FILE, text,
@@ -198,6 +207,23 @@ static int names_member(const char *service, const struct vouch_member *member)
 	return VOUCH_FITS(wanted, "\nhost=%s\nport=%u\n", member->host,
 			  member->port) &&
 	       strstr(service, wanted) != NULL;
+}
+
+enum vouch_error_code vouch__pg_service_renew(const struct vouch_config *config,
+					      struct vouch_error *error)
+{
+	const struct vouch_member *upstream = NULL;
+	char before[SERVICE_ROOM];
+	const enum vouch_error_code code = vouch__pg_text_read(
+		config, VOUCH_PG_SERVICE_FILE, before, sizeof(before), error);
+
+	if (code == VOUCH_E_NOT_FOUND) /* the next start writes it */
+		return VOUCH_OK;
+	VOUCH_TRY(code);
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (names_member(before, member))
+			upstream = member;
+	return access_write(config, upstream, before, error);
 }
 
 enum vouch_answer vouch__pg_follows(const struct vouch_config *config,
