@@ -77,6 +77,11 @@ def present(report, it, ansible):
     it.on("n1", "vouch", "--yes", "switchover", "n2", timeout=300)
     it.wait_for("all count again", lambda: survives(it, "n2"))
     report.check("ansible: nor does one after a switchover", ansible.play() == ())
+    ansible.variables["vouch_password"] = SECRET + "-next"
+    report.check("ansible: --check reports another password, and leaves the passfile",
+                 ansible.play("--check") == ("n2",) and "-next" not in it.on("n2", "cat", "/etc/vouch/passfile").stdout)
+    report.check("ansible: another password reaches every node, once", (ansible.play(), ansible.play()) == (("n2",), ()) and
+                 all(SECRET + "-next" in it.on(node, "cat", "/etc/vouch/passfile").stdout for node in NODES))
 
 
 def absent(report, it, ansible):

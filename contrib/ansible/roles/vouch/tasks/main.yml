@@ -42,6 +42,27 @@
   vars:
     vouch_listed: "{{ (hostvars[vouch_primary].vouch_members.stdout | default('')).split() | map('split', '=') | map('first') | list }}"
 
+# The password is passed as in setup.yml. vouch setup would refuse a password that differs from the passfile's.
+- name: Run vouch password
+  ansible.builtin.command:
+    argv: >-
+      {{ ['vouch', 'password', '--password-file=-', '--config=' ~ vouch_config] + vouch_scripted
+         + (vouch_setup_options | select('eq', '--without-rewind') | list) }}
+    stdin: "{{ vouch_password }}"
+  vars:
+    ansible_pipelining: true
+  when: vouch_password | length > 0 and vouch_stays and vouch_is_primary and vouch_members.rc == 0
+  register: vouch_rotation
+  changed_when: vouch_rotation.rc == 0 and (vouch_rotation.stdout | from_json).changed
+  failed_when: false
+  check_mode: false
+  no_log: true
+
+- name: Report why vouch password failed
+  ansible.builtin.fail:
+    msg: "{{ vouch_rotation.stderr | default('vouch did not run', true) }}"
+  when: vouch_rotation is not skipped and vouch_rotation.rc | default(1) != 0
+
 # vouch adds one node at a time.
 - name: Set up and join, and then add each new host
   ansible.builtin.include_tasks: setup.yml

@@ -25,7 +25,7 @@
     argv: >-
       {{ ['vouch', 'setup', '--name=' ~ vouch_name] + vouch_scripted + vouch_setup_options
          + (vouch_setup_parameters.items() | map('join', '=') | list)
-         + (['--password-file=-'] if vouch_password else [])
+         + (['--password-file=-'] if vouch_password and vouch_rotation is skipped else [])
          + (['--invite'] if vouch_file.stat.exists and vouch_has_bare_hosts else []) }}
     stdin: "{{ vouch_password }}"
   vars:
