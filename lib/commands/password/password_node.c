@@ -44,8 +44,8 @@ static enum vouch_error_code passfile_update(struct password_view *it)
 	return passfile_store(&it->both, text, 0, &it->error);
 }
 
-/* A failover may lose the commit, so each later primary checks the role. The
- * request of a later serial has the new password for a server that trusts. */
+/* A failover may lose the commit, so each later primary checks the role. A new
+ * round always sets the password, because pg_hba.conf may not ask for one. */
 static enum vouch_error_code role_update(struct password_view *it, char *result)
 {
 	const int is_new = it->request.phase == PASSWORD_SET &&
@@ -56,7 +56,7 @@ static enum vouch_error_code role_update(struct password_view *it, char *result)
 	*result = PASSWORD_ROLE_SET;
 	if (!is_new && role_is_usable(it))
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__pg_role_make(&it->both, it->secrets.passwords.list[0],
+	VOUCH_TRY(vouch__pg_role_repair(&it->both, it->secrets.passwords.list[0],
 				      password_soon(), &it->error));
 	if (it->request.allows_rewind)
 		VOUCH_TRY(vouch__pg_rewind_allow(&it->both, password_soon(),

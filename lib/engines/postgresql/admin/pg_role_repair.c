@@ -60,6 +60,33 @@ enum vouch_error_code vouch__pg_role_observe(const struct vouch_config *config,
 	return VOUCH_OK;
 }
 
+enum vouch_error_code vouch__pg_role_repair(const struct vouch_config *config,
+					    const char *password,
+					    struct vouch_deadline deadline,
+					    struct vouch_error *error)
+{
+	char sql[2 * VOUCH_TEXT_SIZE];
+	VOUCH_PG_CONNECTION(connection);
+
+	VOUCH_TRY(vouch__pg_role_make(config, password, deadline, error));
+	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
+					  error));
+	VOUCH_TRY(VOUCH_BUILD(sql, error,
+			      "SET LOCAL synchronous_commit = local;"
+			      "ALTER ROLE \"%s\" CONNECTION LIMIT -1"
+			      " VALID UNTIL 'infinity'",
+			      config->repl_user));
+	VOUCH_TRY(vouch__pg_ddl(connection, sql, deadline, NULL, error));
+	if (PQserverVersion(connection) < 170000)
+		return VOUCH_OK;
+	/* The role skips login triggers (pg_connect.c). */
+	VOUCH_TRY(VOUCH_BUILD(sql, error,
+			      "SET LOCAL synchronous_commit = local;"
+			      "GRANT SET ON PARAMETER event_triggers TO \"%s\"",
+			      config->repl_user));
+	return vouch__pg_ddl(connection, sql, deadline, NULL, error);
+}
+
 /* An empty path makes every later use fail. */
 static void path_make(const struct vouch_config *config, const char *name,
 		      char path[PATH_MAX])

@@ -74,6 +74,12 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_role_observe(
 	const struct vouch_config *config, struct vouch_deadline deadline,
 	struct vouch_pg_role_state *role, struct vouch_error *error);
 
+/* Creates the role if necessary, and sets its password and attributes. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_role_repair(const struct vouch_config *config, const char *password,
+		      struct vouch_deadline deadline,
+		      struct vouch_error *error);
+
 /* Makes a key and a self-signed certificate with that common name. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_pem_make(const struct vouch_config *config, const char *name,
