@@ -417,7 +417,9 @@ static int has_failures(struct rejoin_run *it)
 		return 0;
 	VOUCH_EACH (node, resource->nodes, resource->count)
 		if (strcmp(node->name, it->config->node) == 0)
-			return node->obstacle.kind == VOUCH_OBSTACLE_FAILURES;
+			return node->obstacle.kind == VOUCH_OBSTACLE_FAILURES ||
+			       (strcmp(node->action, "start") == 0 &&
+				!node->is_warning);
 	return 0;
 }
 
