@@ -524,6 +524,8 @@ vouch__pacemaker_primary_want(struct vouch_cluster *cluster,
 		.is_for_clone = 1,
 		.node = node,
 		.lasts_s = lasts_ms / 1000 + 1,
+		/* An earlier request is having the node promoted already. */
+		.accepted = CRM_EX_EXISTS,
 	};
 	struct command clear = {
 		move.what,    "could not remove the switchover constraint",
