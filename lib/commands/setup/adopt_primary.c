@@ -9,6 +9,7 @@
 #include "commands/steps.h"
 #include "common/config.h"
 #include "engines/postgresql/unprivileged.h"
+#include "records/authority/cluster_records.h"
 #include "storage/state_file.h"
 #include "summary/phrases.h"
 
@@ -101,6 +102,35 @@ static enum vouch_error_code k_choose(struct adoption *adoption)
 	return VOUCH_OK;
 }
 
+/* The kernel's first veto on a standby would advise making it a primary. */
+static enum vouch_error_code first_check(struct adoption *adoption)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *last;
+	struct vouch_local local;
+	struct vouch_context *context = &adoption->context;
+	const enum vouch_error_code code = vouch__adoption_check(
+		context, adoption->deadline, &adoption->error);
+
+	if (code == VOUCH_OK ||
+	    (context->engine->local_observe(context->config, adoption->deadline,
+					    &local,
+					    VOUCH_IGNORED) == VOUCH_OK &&
+	     local.state == VOUCH_RUN_WRITABLE) ||
+	    vouch__granted_read(context, adoption->deadline, granted,
+				VOUCH_IGNORED) != VOUCH_OK)
+		return code;
+	last = VOUCH_LAST_GRANT(granted, HAPPENED);
+	if (!last || last->epoch == VOUCH_FIRST_EPOCH ||
+	    (context->cluster && granted->from_cluster == 0))
+		return code;
+	return VOUCH_FAIL(
+		adoption, STATE,
+		"this database is already adopted, and its last primary is %s "
+		"(P6-A3). To see its state, run: vouch status",
+		last->holder);
+}
+
 static enum vouch_error_code adopt(struct adoption *adoption)
 {
 	const struct vouch_config *config = &adoption->call->config;
@@ -108,8 +138,7 @@ static enum vouch_error_code adopt(struct adoption *adoption)
 	enum vouch_error_code code;
 
 	if (!adoption->is_planned)
-		VOUCH_TRY(vouch__adoption_check(&adoption->context,
-						adoption->deadline, error));
+		VOUCH_TRY(first_check(adoption));
 	/* The adopted server is restarted, and must then be promoted again. */
 	if (!adoption->is_planned && config->loads_module)
 		VOUCH_TRY(vouch__pg_module_require(config, error));

@@ -434,6 +434,28 @@ const char *setup_invitation_text(const struct setup_run *it, const char *key)
 	return text ? text : "";
 }
 
+/* The role of a token is replicated, but its files stay on the node that has
+ * issued it. That node may still run, as a standby. */
+static enum vouch_error_code issuer_fetch(struct setup_run *it,
+					  const struct vouch_member *primary,
+					  const char *database, char **text)
+{
+	const struct vouch_member *issuer = vouch__config_member(
+		it->config,
+		vouch__call_node(it->call, it->options.arguments[0]));
+
+	if (issuer && strcmp(issuer->name, primary->name) != 0 &&
+	    fetch(it, issuer, database, text) == VOUCH_OK) {
+		it->join.issuer = *issuer;
+		it->join.source = &it->join.issuer;
+		return VOUCH_OK;
+	}
+	return setup_refuse(it,
+			    "a former primary has issued the join token. To "
+			    "get a new token, run on %s: vouch setup --invite",
+			    primary->name);
+}
+
 enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 					     const struct vouch_member *from)
 {
@@ -445,6 +467,10 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 	char why[sizeof(it->error.text)], command[VOUCH_TEXT_SIZE], *text;
 	enum vouch_error_code code = fetch(it, from, database, &text);
 
+	if (code != VOUCH_OK && strstr(it->error.text, "/invitation\"")) {
+		VOUCH_TRY(issuer_fetch(it, from, database, &text));
+		code = VOUCH_OK;
+	}
 	if (code == VOUCH_E_ENGINE)
 		vouch__call_progress(it->call, "waiting for %s: %s", from->name,
 				     it->error.text);

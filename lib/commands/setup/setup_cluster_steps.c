@@ -391,7 +391,8 @@ static const char *first_primary_find(struct setup_run *it)
 	if (!it->is_managed || resource_read(it) != VOUCH_OK)
 		return NULL;
 	VOUCH_EACH (node, it->resource.nodes, it->resource.count)
-		if (strstr(node->reason, "not started by its agent") &&
+		if (strstr(node->reason,
+			   "server was not started by its agent") &&
 		    (it->epoch == FIRST_PROMOTION ||
 		     strcmp(node->name, it->config->node) == 0 ||
 		     vouch__state_is_there(it->config, VOUCH_FILE_JOINING) ==

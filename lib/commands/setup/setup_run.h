@@ -31,6 +31,7 @@ enum join_class {
 
 struct join_plan {
 	const struct vouch_member *source;
+	struct vouch_member issuer; /* of the token, if not the primary */
 	/* The primary's FILE, DIRECTORY, LINK, MOUNT and TABLESPACE items, and
 	 * a SETTING item for each locale. Empty without an invitation. */
 	struct vouch_inventory primary;
