@@ -10,7 +10,12 @@
 #include "records/peers/member_lists.h"
 #include "storage/state_file.h"
 
-enum { ELIGIBILITY_MINUTES = 5, OVERLOOKED_MS = 30000, FIRST_PROMOTION = 2 };
+enum {
+	ELIGIBILITY_MINUTES = 5,
+	OVERLOOKED_MS = 30000,
+	IDLE_MS = 15000,
+	FIRST_PROMOTION = 2,
+};
 
 enum vouch_error_code setup_change(struct setup_run *it,
 				   enum vouch_site_verb verb, const char *node)
@@ -310,17 +315,22 @@ static int was_complete(const struct setup_run *it)
 }
 
 /* A repeated command does not wait for what only an operator can bring about.
- */
-static int is_futile(const struct setup_run *it, const struct look *snapshot)
+ * Pacemaker needs a moment to start a node that was just marked as ready, so
+ * it must have stayed idle until `idle`. */
+static int is_futile(const struct setup_run *it, const struct look *snapshot,
+		     struct vouch_deadline *idle)
 {
 	if (has_diverged(it, snapshot))
 		return 1;
-	return !it->call->has_changed &&
-	       (was_complete(it) ||
-		it->context.engine->runs(it->config) == VOUCH_NO ||
-		members_primary(it->config, snapshot->probes) ==
-			it->config->member_count) &&
-	       !vouch__pacemaker_is_busy(&it->context);
+	if (!it->call->has_changed &&
+	    (was_complete(it) ||
+	     it->context.engine->runs(it->config) == VOUCH_NO ||
+	     members_primary(it->config, snapshot->probes) ==
+		     it->config->member_count) &&
+	    !vouch__pacemaker_is_busy(&it->context))
+		return was_complete(it) || vouch__deadline_left_ms(*idle) == 0;
+	*idle = vouch__deadline_in(IDLE_MS);
+	return 0;
 }
 
 /* What has happened to a node since its setup is no failure of that setup. */
@@ -353,12 +363,13 @@ enum vouch_error_code setup_eligibility_await(struct setup_run *it)
 	VOUCH_LOCAL(struct look, snapshot);
 	struct vouch_progress_wait wait = setup_wait(it, ELIGIBILITY_MINUTES);
 	struct vouch_deadline turn = vouch__deadline_in(OVERLOOKED_MS);
+	struct vouch_deadline idle = vouch__deadline_in(IDLE_MS);
 	const char *doubt, *node = it->config->node;
 	int is_restarted = 0, is_reported = 0;
 
 	while ((doubt = doubt_find(it, nested, snapshot)) != NULL &&
 	       vouch__deadline_left_ms(wait.deadline) > 0 &&
-	       !is_futile(it, snapshot)) {
+	       !is_futile(it, snapshot, &idle)) {
 		if (!is_reported++ && !it->call->has_changed)
 			vouch__call_progress(it->call,
 					     "waiting until %s is eligible for "
