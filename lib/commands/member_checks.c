@@ -163,8 +163,7 @@ static enum vouch_error_code files_check(struct vouch_context *context,
 	if (strcmp(node, config->node) == 0)
 		VOUCH_TRY(vouch__missing_find(context, VOUCH_DATA_THOROUGH,
 					      deadline, missing, error));
-	else if (member && context->cluster &&
-		 context->cluster_ops->reports_observe)
+	else if (member)
 		vouch__readiness_read(context, deadline, reports);
 	if (missing->place[0] == '\0')
 		return VOUCH_OK;

@@ -703,10 +703,11 @@ static void incomplete_list(struct vouch_context *context,
 	const uint8_t here = facts->here;
 	struct vouch_missing own = { 0 };
 
-	if (vouch__rejoin_was_cut_off(context->config) == VOUCH_NO &&
-	    vouch__missing_find(context, VOUCH_DATA_QUICK, deadline, &own,
-				VOUCH_IGNORED) == VOUCH_OK &&
-	    here < snapshot->config->member_count)
+	if (here < snapshot->config->member_count &&
+	    ((snapshot->is_evidence_known && claim->incomplete_count == 0) ||
+	     vouch__rejoin_was_cut_off(context->config) != VOUCH_NO ||
+	     vouch__missing_find(context, VOUCH_DATA_QUICK, deadline, &own,
+				 VOUCH_IGNORED) == VOUCH_OK))
 		facts->reports[here].missing = own;
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
 		if (facts->reports[i].missing.place[0] != '\0' &&

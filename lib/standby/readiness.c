@@ -150,7 +150,8 @@ void vouch__readiness_read(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_notes_told, published);
 	const struct vouch_config *config = context->config;
 
-	if (VOUCH_MANAGER(context, reports_observe, deadline, VOUCH_READINESS,
+	if (!context->cluster || !context->cluster_ops->reports_observe ||
+	    VOUCH_MANAGER(context, reports_observe, deadline, VOUCH_READINESS,
 			  published, VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	VOUCH_EACH (one, published->by, published->count) {

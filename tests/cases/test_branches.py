@@ -94,6 +94,12 @@ def _(d):
     """The confirmation stands for coverage."""
 
 
+@case("loss-with-missing-files", "veto 697", loss)
+def _(d):
+    """The operator has accepted the loss of commits, and not that of a tablespace."""
+    d["claim"]["incomplete"] = [d["request"]["candidate"]]
+
+
 @case("loss-after-a-void-claim", "permit", loss)
 def _(d):
     """A claim that was cut off and voided leaves the confirmation valid."""
@@ -189,6 +195,12 @@ def _(d):
     d["branch"]["confirmation"]["history"] = "77"
 
 
+@case("restore-with-missing-files", "veto 697", restore)
+def _(d):
+    """The backup was restored without a tablespace."""
+    d["claim"]["incomplete"] = [d["request"]["candidate"]]
+
+
 @case("restore-confirmed", "permit", restore)
 def _(d):
     """n3 has more than the backup, and the operator has seen that."""
@@ -254,6 +266,12 @@ def _(d):
 
 
 # --- the way back ---
+
+@case("back-from-missing-files", "permit", back)
+def _(d):
+    """The upgraded directory is given up, so its files do not matter."""
+    d["claim"]["incomplete"] = [d["request"]["candidate"]]
+
 
 @case("back-with-the-seal", "permit", back)
 def _(d):

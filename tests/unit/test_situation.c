@@ -1020,6 +1020,9 @@ static int fault_apply(int fault)
 	case 11:
 		module = VOUCH_MODULE_DEGRADED;
 		return 1;
+	case 14:
+		VOUCH_COPY(facts.reports[N3].missing.place, "/srv/fast");
+		return 1;
 	default:
 		return 0;
 	}

@@ -11,6 +11,7 @@
 #include "records/events/attempts.h"
 #include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
+#include "standby/readiness.h"
 
 /* This node may have acknowledged any WAL that it shares with the primary. */
 static uint64_t shared_end(const struct rejoin_run *it)
@@ -24,6 +25,7 @@ static uint64_t shared_end(const struct rejoin_run *it)
 const struct vouch_member *rejoin_standby_find(struct rejoin_run *it)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	VOUCH_LOCAL_ARRAY(struct vouch_readiness, reports, VOUCH_NODES_MAX);
 	const struct vouch_probe *primary = &probes[it->plan.primary];
 	uint8_t wanted[VOUCH_NODES_MAX];
 
@@ -36,6 +38,13 @@ const struct vouch_member *rejoin_standby_find(struct rejoin_run *it)
 	    primary->in_recovery != VOUCH_NO ||
 	    primary->epoch != it->probes[it->plan.primary].epoch)
 		return NULL;
+	/* A standby with missing files is neither a source nor a successor. */
+	vouch__readiness_read(&it->context, vouch__deadline_in(REJOIN_QUERY_MS),
+			      reports);
+	for (uint32_t i = 0; i < it->config->member_count; i++)
+		if (reports[i].missing.place[0] != '\0' &&
+		    i != it->plan.primary)
+			probes[i].condition = VOUCH_ABSENT;
 	return vouch__complete_standby(it->config, probes, primary,
 				       shared_end(it));
 }
