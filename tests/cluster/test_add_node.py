@@ -4,19 +4,18 @@
 removes a node that is dead (P6-S1). Bad input changes nothing, and a killed command can be repeated."""
 import os
 import re
-import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from fresh import ETC, JOIN, MAJOR, PGDATA, fed, fresh_lab, inside, join, kill, refused, scripted, written  # noqa: E402
+from fresh import ETC, JOIN, MAJOR, PGDATA, fed, fresh_lab, join, refused, scripted, written  # noqa: E402
+from interrupting import killed_at  # noqa: E402
 from labtest import STAGE, Lab, Report, main  # noqa: E402
 import releases  # noqa: E402
 from rolling import standby  # noqa: E402
 from standbys import listed, started, stopped  # noqa: E402
 import vouchlab.lab  # noqa: E402
 from vouchlab import background, database  # noqa: E402
-from vouchlab.system import CLEAN_ENV  # noqa: E402
 
 RESOURCE = "crm_resource", "--resource", "pgsql"
 CLONE_MAX = "crm_resource", "--resource", "pgsql-clone", "--meta"
@@ -67,19 +66,6 @@ def vote_remove(it: Lab, lost: str, rest: tuple[str, ...]) -> None:
         it.put(node, "/etc/corosync/corosync.conf", re.sub(r"node \{[^}]*name: %s\b[^}]*\}" % lost, "", text).encode())
     it.on(rest[0], "corosync-cfgtool", "-R")
     it.on(rest[0], "crm_node", "--force", "--remove", lost)
-
-
-def killed_at(it: Lab, node: str, step: str, *words: str, secret: str = "") -> bool:
-    with subprocess.Popen(inside(it, node, "vouch", *words, "--yes"), stdin=subprocess.PIPE, stdout=subprocess.DEVNULL,
-                          stderr=subprocess.PIPE, encoding="utf-8", env=CLEAN_ENV) as program:
-        assert program.stdin and program.stderr
-        program.stdin.write(secret)
-        program.stdin.close()
-        for line in program.stderr:
-            if step in line:
-                kill(program.pid)
-                return True
-    return False
 
 
 def bad_input(report: Report, it: Lab) -> None:
