@@ -424,7 +424,7 @@ static enum vouch_error_code members_review(struct password_run *it)
 		       : FAIL(it, STATE,
 			      "no node of site %s responds, so that site would "
 			      "miss the password. For the cause, run: vouch "
-			      "site",
+			      "status",
 			      it->sites.sites.other);
 }
 
