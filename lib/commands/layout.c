@@ -110,6 +110,24 @@ state_path(const struct vouch_config *config, enum vouch_state_file file,
 			    config->state_dir, vouch__state_files[file].name);
 }
 
+/* A file outlasts its tablespace elsewhere, because PostgreSQL does not start
+ * with a directory in the place of the link. */
+static int place_find(const struct vouch_config *config, const char *name,
+		      char place[PATH_MAX])
+{
+	const char *inner = vouch__path_below(name, "pg_tblspc");
+	char other[PATH_MAX];
+
+	if (inner && vouch__pg_is_foreign(name) && strchr(inner, '/') &&
+	    VOUCH_FITS(other, "%s/pg_tblspc/%.*s", config->pgdata,
+		       (int)strcspn(inner, "/"), inner) &&
+	    vouch__link_mode(other) == 0 &&
+	    VOUCH_FITS(other, "pg_tblspc" VOUCH_BEFORE "/%s", inner))
+		name = other;
+	return vouch__path_resolve(config->pgdata, name, place) &&
+	       vouch__path_below(place, config->pgdata);
+}
+
 static enum vouch_error_code items_work(const struct vouch_config *config,
 					const struct vouch_inventory *layout,
 					item_work *work,
@@ -120,9 +138,7 @@ static enum vouch_error_code items_work(const struct vouch_config *config,
 	for (size_t i = 0; i < layout->count; i++) {
 		const struct vouch_item *item = &layout->items[i];
 
-		if (!vouch__path_resolve(config->pgdata, item->name,
-					 paths.place) ||
-		    !vouch__path_below(paths.place, config->pgdata))
+		if (!place_find(config, item->name, paths.place))
 			continue;
 		VOUCH_TRY(VOUCH_BUILD(
 			paths.copy, error, "%s/%s/%zu", config->state_dir,

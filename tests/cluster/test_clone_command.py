@@ -10,6 +10,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import damaged_copies  # noqa: E402
 import fresh  # noqa: E402
 import manual  # noqa: E402
 from backup_tools import backup_site  # noqa: E402
@@ -160,6 +161,35 @@ def on_nodes(report):
                          it.sql("n3", "show restore_command") == it.sql(site.primary(), "show restore_command"), said[-1800:])
 
 
+def tablespaces(report):
+    """A remote restore keeps writing old files into the directory that it was given for a tablespace."""
+    def reclones(command, words):
+        it.on("n1", "crm_resource", "-r", "pgsql", "-p", "clone_command", "-v", command)
+        done = it.on("n3", "vouch", "--yes", "rejoin", "--method=copy", check=False, timeout=600)
+        report.check(words + ": a base backup follows", done.returncode == 0 and words in " ".join(done.stderr.split()), done.stderr[-1800:])
+        report.check("the table has its rows", it.becomes(lambda: it.sql("n3", "select count(*) from spaced") == "1000"))
+        it.wait_for("n3 could take over", lambda: "either can take over" in it.on("n1", "vouch", "status", check=False).stdout)
+
+    with fresh.fresh_lab("ct", "--frugal", "--stonith-action", "off") as it:
+        token = fresh.scripted(it, "n1", "setup")["word"]
+        for node in fresh.NODES:
+            it.on(node, "install", "-d", "-m700", "-opostgres", SPACE)
+        it.sql("n1", "create tablespace space location '%s'" % SPACE)
+        it.sql("n1", "create table spaced tablespace space as select generate_series(1, 1000) i")
+        for node in "n2", "n3":
+            fresh.join(it, node, token)
+        file = it.sql("n1", "select pg_relation_filepath('spaced')").split("/", 2)[2]
+        notes = "%s/%s/notes" % (SPACE, os.path.dirname(file))
+        it.on("n3", "runuser", "-upostgres", "--", "sh", "-c", "echo mine >" + notes)
+        reclones("touch /tmp/ran %p/x", "must restore them into %t")
+        report.check("a command that would write to the location does not run", it.on("n3", "test", "-e", "/tmp/ran", check=False).returncode != 0)
+        report.check("the node's own file in the tablespace is kept", it.on("n3", "cat", notes, check=False).stdout == "mine\n")
+        it.on("n3", "sh", "-c", 'setsid -f runuser -upostgres -- sh -c "$0" >/dev/null 2>&1 </dev/null', "while sleep 0.05; do read t </tmp/asked "
+              "&& mkdir -p $t/%s && true >$t/%s && touch /tmp/begun; done" % (os.path.dirname(file), file))
+        reclones("echo %t >/tmp/asked; until [ -e /tmp/begun ]; do sleep 0.1; done; false", "could not clone from the backup")
+
+
 if __name__ == "__main__":
     subprocess.run([TOP + "/contrib/packages-install", TOP + "/contrib/lab/packages-backups"], check=True)
-    sys.exit(main({"bad-backups": bad_backups, "special-path": special_path, "pgbackrest": pgbackrest, "on-nodes": on_nodes}))
+    sys.exit(main({"bad-backups": bad_backups, "special-path": special_path, "pgbackrest": pgbackrest, "on-nodes": on_nodes,
+                   "tablespaces": tablespaces, **damaged_copies.CASES}))

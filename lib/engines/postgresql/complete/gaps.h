@@ -20,6 +20,7 @@ struct vouch_pg_locator {
 
 struct vouch_pg_gap {
 	struct vouch_pg_locator of; /* all zero: another directory */
+	int is_old;	      /* its file was created before the redo point */
 	int may_be_truncated; /* a truncation of pg_xact would explain it */
 	/* The first part of its path that is missing or empty. */
 	char path[VOUCH_PG_GAP_SIZE];
@@ -38,6 +39,7 @@ struct vouch_pg_search {
 	int is_queried;	   /* they are from the server, and not from files */
 	uint64_t replayed; /* by a standby that was queried, or else 0 */
 
+	int is_of_clone; /* each relation is checked, wherever it is */
 	struct vouch_pg_gap *gaps;
 	size_t gap_count;
 };
@@ -65,6 +67,18 @@ vouch__pg_databases_expect(struct vouch_pg_search *it, int may_query);
  * reads the file of pg_class in every database. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_relations_expect(struct vouch_pg_search *it);
+
+/* --- pg_complete.c --- */
+
+/* Searches the files of a clone, which are current up to `start`, or with 0 up
+ * to the redo point. Release the search in any case. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_clone_search(const struct vouch_files *files, uint64_t start,
+		       struct vouch_pg_search *search);
+void vouch__pg_search_release(struct vouch_pg_search *search);
+#define VOUCH_PG_SEARCH(name)                                                  \
+	struct vouch_pg_search name                                            \
+		__attribute__((cleanup(vouch__pg_search_release))) = { 0 }
 
 /* --- pg_gaps_wal.c --- */
 

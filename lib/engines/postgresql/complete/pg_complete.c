@@ -530,8 +530,52 @@ enum vouch_error_code vouch__pg_data_check(const struct vouch_config *config,
 	if (code != VOUCH_OK && depth == VOUCH_DATA_AT_START &&
 	    it->search.gap_count == 0)
 		code = vouch__pg_file_remove(config, VOUCH_PG_VERIFIED, error);
-	free(it->search.gaps);
-	free(it->search.listed);
+	vouch__pg_search_release(&it->search);
 	return missing->place[0] && depth != VOUCH_DATA_AT_START ? VOUCH_OK
 								 : code;
+}
+
+void vouch__pg_search_release(struct vouch_pg_search *search)
+{
+	free(search->gaps);
+	free(search->listed);
+}
+
+/* --- A clone --- */
+
+/* The source's record and the losses accepted there were copied with it. */
+static enum vouch_error_code clone_search(struct check *it, uint64_t start)
+{
+	struct vouch_pg_search *search = &it->search;
+
+	VOUCH_TRY(record_read(search->config, VOUCH_PG_INCOMPLETE, &it->record,
+			      search->error));
+	if (it->record.count > 0)
+		return vouch__error_set(search->error, VOUCH_E_STATE,
+					"the source's data directory is "
+					"incomplete: it has lost %s",
+					it->record.paths[0]);
+	VOUCH_TRY(record_read(search->config, VOUCH_PG_ACCEPTED, &it->accepted,
+			      search->error));
+	VOUCH_TRY(control_read(search));
+	if (start != 0)
+		search->control.redo = start;
+	VOUCH_TRY(vouch__pg_databases_expect(search, 0));
+	VOUCH_TRY(vouch__pg_relations_expect(search));
+	known_gaps_drop(it);
+	return VOUCH_OK;
+}
+
+enum vouch_error_code vouch__pg_clone_search(const struct vouch_files *files,
+					     uint64_t start,
+					     struct vouch_pg_search *search)
+{
+	VOUCH_LOCAL(struct check, it);
+	enum vouch_error_code code;
+
+	it->search = (struct vouch_pg_search){ files->config, files->deadline,
+					       files->error, .is_of_clone = 1 };
+	code = clone_search(it, start);
+	*search = it->search;
+	return code;
 }

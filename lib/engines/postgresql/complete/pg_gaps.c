@@ -125,7 +125,8 @@ enum vouch_error_code vouch__pg_directories_expect(struct vouch_pg_search *it)
 
 struct row {
 	struct vouch_pg_bytes tuple, columns;
-	uint32_t database; /* whose catalog it is */
+	struct vouch_pg_locator of; /* the catalog */
+	uint64_t page_lsn;
 };
 typedef enum vouch_error_code row_visit(struct vouch_pg_search *it,
 					const struct row *row);
@@ -140,7 +141,8 @@ static enum vouch_answer is_visible(const struct vouch_pg_search *it,
 }
 
 static enum vouch_error_code pages_visit(struct vouch_pg_search *it, int fd,
-					 const char *name, uint32_t database,
+					 const char *name,
+					 struct vouch_pg_locator of,
 					 row_visit *visit)
 {
 	VOUCH_LOCAL(struct vouch_pg_page, page);
@@ -152,8 +154,12 @@ static enum vouch_error_code pages_visit(struct vouch_pg_search *it, int fd,
 		vouch__pg_page_set(page, image);
 		for (uint32_t i = 1;
 		     !page->is_damaged && i <= VOUCH_COUNT(page->items); i++) {
-			struct row row = { vouch__pg_tuple_of(page, i),
-					   .database = database };
+			struct row row = {
+				vouch__pg_tuple_of(page, i), .of = of,
+				.page_lsn = (uint64_t)vouch__pg_u32(image)
+						    << 32 |
+					    vouch__pg_u32(image + 4)
+			};
 
 			if (!row.tuple.at)
 				continue;
@@ -171,22 +177,32 @@ static enum vouch_error_code pages_visit(struct vouch_pg_search *it, int fd,
 	return got < 0 ? unreadable(it, name) : VOUCH_OK;
 }
 
-/* Returns the file of a catalog according to a relation map, or 0. */
-static uint32_t mapped_file(int fd, uint32_t catalog)
+/* Sets of->file to the file of a catalog according to a relation map, or to 0.
+ */
+static enum vouch_error_code map_read(struct vouch_pg_search *it, int fd,
+				      const char *directory, uint32_t catalog,
+				      struct vouch_pg_locator *of)
 {
 	uint8_t bytes[1024];
 	const ssize_t got = read(fd, bytes, sizeof(bytes));
 	struct vouch_pg_bytes map = { bytes, got > 0 ? (size_t)got : 0, 0 };
+	struct vouch_pg_locator one = *of;
+	char name[2 * VOUCH_PG_GAP_SIZE];
 
-	(void)vouch__pg_take(&map, 8);
-	while (!map.is_short) {
+	(void)vouch__pg_take(&map, 4);
+	for (uint32_t left = vouch__pg_take_number(&map, 4);
+	     left > 0 && !map.is_short; left--) {
 		const uint32_t oid = vouch__pg_take_number(&map, 4);
-		const uint32_t file = vouch__pg_take_number(&map, 4);
 
+		one.file = vouch__pg_take_number(&map, 4);
+		VOUCH_TRY(VOUCH_BUILD(name, it->error, "%s/%u", directory,
+				      one.file));
 		if (oid == catalog)
-			return file;
+			of->file = one.file;
+		else if (it->is_of_clone)
+			VOUCH_TRY(path_expect(it, one, name));
 	}
-	return 0;
+	return VOUCH_OK;
 }
 
 static int name_open(const struct vouch_pg_search *it, const char *name)
@@ -207,7 +223,6 @@ static enum vouch_error_code rows_visit(struct vouch_pg_search *it,
 	char directory[VOUCH_PG_GAP_SIZE] = "global",
 	     name[2 * sizeof(directory)];
 	VOUCH_OWNED_FD(map) = -1;
-	uint32_t file;
 
 	if (of.database != 0)
 		vouch__pg_locator_path(it, of, "", directory);
@@ -216,12 +231,11 @@ static enum vouch_error_code rows_visit(struct vouch_pg_search *it,
 	if (map < 0)
 		return errno == ENOENT ? gap_add(it, of, name)
 				       : unreadable(it, name);
-	file = mapped_file(map, catalog);
-	of.file = file;
+	VOUCH_TRY(map_read(it, map, directory, catalog, &of));
 	for (uint32_t segment = 0;; segment++) {
 		VOUCH_OWNED_FD(fd) = -1;
 
-		VOUCH_PRINT(name, "%s/%u", directory, file);
+		VOUCH_PRINT(name, "%s/%u", directory, of.file);
 		if (segment > 0)
 			vouch__append(name, sizeof(name), ".", "%u", segment);
 		fd = name_open(it, name);
@@ -229,7 +243,7 @@ static enum vouch_error_code rows_visit(struct vouch_pg_search *it,
 			return unreadable(it, name);
 		if (fd < 0)
 			return segment == 0 ? gap_add(it, of, name) : VOUCH_OK;
-		VOUCH_TRY(pages_visit(it, fd, name, of.database, visit));
+		VOUCH_TRY(pages_visit(it, fd, name, of, visit));
 	}
 }
 
@@ -333,17 +347,23 @@ enum vouch_error_code vouch__pg_databases_expect(struct vouch_pg_search *it,
 static enum vouch_error_code relation_visit(struct vouch_pg_search *it,
 					    const struct row *row)
 {
-	const struct vouch_pg_locator of = {
+	struct vouch_pg_locator of = {
 		vouch__pg_number_at(row->columns, 92, 4),
-		row->database,
+		row->of.database,
 		vouch__pg_number_at(row->columns, 88, 4),
 	};
-	const uint32_t persistence = vouch__pg_number_at(
-		row->columns, it->control.major->number >= 18 ? 118 : 114, 1);
+	const size_t at = it->control.major->number >= 18 ? 118 : 114;
+	const uint32_t persistence = vouch__pg_number_at(row->columns, at, 1);
 	const size_t before = it->gap_count;
 	char directory[VOUCH_PG_GAP_SIZE];
 	enum vouch_answer visible;
 
+	/* An extension's table access method may keep its data elsewhere. */
+	if (of.space == 0 && it->is_of_clone && persistence == 'p' &&
+	    (vouch__pg_number_at(row->columns, 84, 4) <
+		     VOUCH_PG_FIRST_USER_OID ||
+	     vouch__pg_number_at(row->columns, at + 1, 1) == 'i'))
+		of.space = row->of.space;
 	/* Shared relations are mapped, so they have no file number here. */
 	if (of.space == 0 || of.file == 0 ||
 	    (persistence != 'p' && persistence != 'u'))
@@ -356,6 +376,7 @@ static enum vouch_error_code relation_visit(struct vouch_pg_search *it,
 	vouch__pg_locator_path(
 		it, (struct vouch_pg_locator){ of.space, of.database, 0 }, "",
 		directory);
+	it->gaps[before].is_old = row->page_lsn <= it->control.redo;
 	it->gaps[before].may_be_truncated = visible == VOUCH_UNKNOWN;
 	if (visible == VOUCH_NO ||
 	    (visible == VOUCH_UNKNOWN &&

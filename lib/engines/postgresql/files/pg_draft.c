@@ -41,6 +41,7 @@ static int is_of_postgresql(const char *path)
 
 /* clang-format off */
 #define RELATION "?(t+([0-9])_)+([0-9])?(_fsm|_vm|_init)?(.+([0-9]))"
+#define BASE "@(base|pg_tblspc/+([0-9])/PG_+([0-9_]))"
 #define STORE "@(pg_xact|pg_commit_ts|pg_notify|pg_serial|pg_subtrans|pg_twophase|pg_multixact/@(members|offsets))"
 
 static const struct contents {
@@ -53,8 +54,8 @@ static const struct contents {
 	  "vouch-asked.*|vouch-fetched|" VOUCH_PG_DRAFTS ")" },
 	{ "pg_wal/archive_status", "*.@(ready|done|hidden)?(.new)" },
 	{ "pg_wal/summaries", "*.summary" },
-	{ "base", "@(+([0-9])|pgsql_tmp*)" },
-	{ "@(global|base/+([0-9]))",
+	{ BASE, "@(+([0-9])|pgsql_tmp*)" },
+	{ "@(global|" BASE "/+([0-9]))",
 	  "@(" RELATION "|PG_VERSION|pg_control?(.new)|pg_filenode.map?(.tmp)|"
 	  "pg_internal.init?(.+([0-9]))|pgsql_tmp*)" },
 	{ STORE, "+([0-9A-F])" },
@@ -63,6 +64,7 @@ static const struct contents {
 	{ "pg_replslot", "+([a-z0-9_])?(.tmp)" },
 	{ "pg_stat", "*.@(stat|tmp)" },
 	{ "pg_tblspc", "+([0-9])" },
+	{ "pg_tblspc/+([0-9])", "*" }, /* a re-clone leaves others in place */
 };
 /* clang-format on */
 

@@ -9,6 +9,8 @@
 
 #include "common/os/paths.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/complete/complete.h"
+#include "engines/postgresql/complete/gaps.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/inventory/inventory.h"
 #include "engines/postgresql/rejoin/rejoin.h"
@@ -64,8 +66,10 @@ static enum vouch_error_code old_offer(const struct vouch_files *files,
 	VOUCH_COPY(none->attempt, places->attempt);
 	VOUCH_TRY(vouch__pg_draft_fill(files, none, in_place));
 	VOUCH_TRY(vouch__tree_remove(files, control));
-	return vouch__tree_remove_matching(files, draft,
-					   "@(pg_wal|backup_label)");
+	return vouch__tree_remove_matching(
+		files, draft,
+		"@(pg_wal|backup_label|backup_manifest|" VOUCH_PG_INCOMPLETE
+		"*)");
 }
 
 /* The archive may lack the history of the primary's timeline. */
@@ -164,12 +168,12 @@ static void line_report(void *clone, const char *line)
 	((const struct vouch_pg_clone *)clone)->report(line);
 }
 
-/* Writes a word of the command for one tablespace. */
-static enum vouch_error_code word_put(const struct vouch_files *files,
-				      const struct vouch_pg_places *places,
-				      const struct vouch_pg_space *space,
-				      const char *word, size_t length,
-				      FILE *out)
+/* Writes an argument of the command for one tablespace. */
+static enum vouch_error_code argument_put(const struct vouch_files *files,
+					  const struct vouch_pg_places *places,
+					  const struct vouch_pg_space *space,
+					  const char *argument, size_t length,
+					  FILE *out)
 {
 	static const char letters[] = "not";
 	char path[PATH_MAX];
@@ -177,12 +181,12 @@ static enum vouch_error_code word_put(const struct vouch_files *files,
 
 	VOUCH_TRY(vouch__pg_staging_find(files, places, space->here, path));
 	for (size_t i = 0; i < length; i++) {
-		const char *letter = word[i] == '%' && i + 1 < length
-					     ? strchr(letters, word[i + 1])
+		const char *letter = argument[i] == '%' && i + 1 < length
+					     ? strchr(letters, argument[i + 1])
 					     : NULL;
 
 		if (!letter) {
-			(void)fputc(word[i], out);
+			(void)fputc(argument[i], out);
 			continue;
 		}
 		if (!vouch__consists_of(values[letter - letters], PLAIN))
@@ -197,11 +201,12 @@ static enum vouch_error_code word_put(const struct vouch_files *files,
 	return VOUCH_OK;
 }
 
-/* Writes the text, and repeats each word that contains %t for each tablespace.
+/* Writes the text, and repeats each argument that contains %t for each
+ * tablespace.
  */
-static enum vouch_error_code words_put(const struct vouch_files *files,
-				       const struct vouch_pg_places *places,
-				       const char *text, FILE *out)
+static enum vouch_error_code arguments_put(const struct vouch_files *files,
+					   const struct vouch_pg_places *places,
+					   const char *text, FILE *out)
 {
 	for (size_t length; *text != '\0'; text += length) {
 		int count = 0;
@@ -216,8 +221,8 @@ static enum vouch_error_code words_put(const struct vouch_files *files,
 			if (space->there[0] == '\0')
 				continue;
 			(void)fputs(count++ > 0 ? " " : "", out);
-			VOUCH_TRY(word_put(files, places, space, text, length,
-					   out));
+			VOUCH_TRY(argument_put(files, places, space, text,
+					       length, out));
 		}
 	}
 	return VOUCH_OK;
@@ -234,8 +239,9 @@ static enum vouch_error_code command_put(const struct vouch_files *files,
 	int is_mapped = strstr(rest, "%t") != NULL;
 
 	if (!is_mapped && vouch__starts_with(rest, PGBACKREST)) {
-		VOUCH_TRY(words_put(files, places,
-				    PGBACKREST "--tablespace-map=%o=%t ", out));
+		VOUCH_TRY(arguments_put(files, places,
+					PGBACKREST "--tablespace-map=%o=%t ",
+					out));
 		rest += strlen(PGBACKREST);
 		is_mapped = 1;
 	}
@@ -245,7 +251,7 @@ static enum vouch_error_code command_put(const struct vouch_files *files,
 				files->error, VOUCH_E_CONFIG,
 				"with tablespaces, clone_command must restore "
 				"them into %%t (see vouch.conf(5))");
-	return words_put(files, places, rest, out);
+	return arguments_put(files, places, rest, out);
 }
 
 static enum vouch_error_code command_make(const struct vouch_files *files,
@@ -270,7 +276,10 @@ vouch__pg_restore_draft(const struct vouch_files *files,
 {
 	const struct vouch_config *config = files->config;
 	VOUCH_LOCAL(struct vouch_config, draft);
+	const struct vouch_files copy = { draft, files->deadline,
+					  files->error };
 	VOUCH_OWNED_TEXT(command) = NULL;
+	VOUCH_PG_SEARCH(before);
 
 	if (!vouch__consists_of(config->pgdata, PLAIN))
 		return vouch__error_set(files->error, VOUCH_E_CONFIG,
@@ -297,8 +306,11 @@ vouch__pg_restore_draft(const struct vouch_files *files,
 		    files->error) != VOUCH_OK)
 		return vouch__error_prefix(files->error, "clone_command");
 	VOUCH_TRY(vouch__pg_draft_link(files, places));
-	VOUCH_TRY(replay(VOUCH_FILES(draft, files->deadline, files->error),
-			 clone));
+	VOUCH_TRY(vouch__pg_manifest_verify(&copy, 1));
+	VOUCH_TRY(vouch__pg_clone_search(&copy, vouch__pg_label_start(draft),
+					 &before));
+	VOUCH_TRY(replay(&copy, clone));
+	VOUCH_TRY(vouch__pg_replay_verify(&copy, &before));
 	VOUCH_TRY(vouch__pg_draft_gather(files, places));
 	return vouch__pg_draft_finish(files, places);
 }

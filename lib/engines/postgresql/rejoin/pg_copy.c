@@ -148,6 +148,8 @@ static enum vouch_error_code backup_draft(const struct vouch_files *files,
 					  struct vouch_pg_places *places)
 {
 	VOUCH_LOCAL(struct vouch_config, draft);
+	const struct vouch_files copy = { draft, files->deadline,
+					  files->error };
 
 	VOUCH_TRY(vouch__pg_places_ask(files->config, member, files->deadline,
 				       places, files->error));
@@ -155,6 +157,8 @@ static enum vouch_error_code backup_draft(const struct vouch_files *files,
 		VOUCH_TRY(vouch__pg_old_remove(files, places));
 	VOUCH_TRY(vouch__pg_draft_begin(files, places, draft));
 	VOUCH_TRY(directory_fetch(files, clone, member, places, draft->pgdata));
+	VOUCH_TRY(vouch__pg_manifest_verify(&copy, 0));
+	VOUCH_TRY(vouch__pg_relations_verify(&copy, 0));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", files->error));
 	return vouch__pg_draft_finish(files, places);
 }

@@ -5,6 +5,9 @@
  * diverged WAL is not needed, and that nobody starts a server on the
  * directory.
  */
+#include <sys/stat.h>
+
+#include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/logins.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -219,13 +222,9 @@ static enum vouch_error_code result_check(const struct vouch_config *config,
 					  struct vouch_deadline deadline,
 					  struct vouch_error *error)
 {
-	char label[VOUCH_PATH_SIZE], start[24];
-	uint64_t lsn;
+	const uint64_t lsn = vouch__pg_label_start(config);
 
-	if (vouch__pg_text_read(config, "backup_label", label, sizeof(label),
-				VOUCH_IGNORED) != VOUCH_OK ||
-	    sscanf(label, "START WAL LOCATION: %23s", start) != 1 ||
-	    !vouch__pg_lsn_parse(start, &lsn))
+	if (lsn == 0)
 		return vouch__error_set(error, VOUCH_E_ENGINE,
 					"pg_rewind did not rewind data "
 					"directory %s",
@@ -233,9 +232,9 @@ static enum vouch_error_code result_check(const struct vouch_config *config,
 	if (has_wal_from(config, lsn) || archive_ask(config, deadline))
 		return VOUCH_OK;
 	return vouch__error_set(error, VOUCH_E_STATE,
-				"the rewound server needs the WAL since %s, "
+				"the rewound server needs the WAL since %X/%X, "
 				"and the primary no longer has all of it",
-				start);
+				VOUCH_LSN(lsn));
 }
 
 static enum vouch_error_code program_run(const struct vouch_config *config,
@@ -321,13 +320,20 @@ vouch__pg_rewind_draft(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_draft_check(&files, places));
 	VOUCH_TRY(program_run(draft, member, deadline, report, error));
 	VOUCH_TRY(checksums_check(draft, &before, error));
+	VOUCH_TRY(vouch__pg_relations_verify(
+		VOUCH_FILES(draft, deadline, error), 1));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
 	return vouch__pg_draft_finish(&files, places);
 }
 
 /* --- Whether a rewind is possible --- */
 
-enum { XLOG_CHECKPOINT = 0x10, XLOG_PARAMETERS = 0x60, HINTS_AT = 24 };
+enum {
+	XLOG_CHECKPOINT = 0x10,
+	XLOG_PARAMETERS = 0x60,
+	HINTS_AT = 24,
+	YEAR_2000 = 946684800
+};
 
 static const char source_sql[] =
 	"SELECT current_setting('data_checksums'),"
@@ -396,6 +402,8 @@ struct hints {
 	int are_logged; /* as far as is known */
 	int has_ended; /* a transaction, under a setting that no record shows */
 	int is_recorded;
+	int64_t first_end; /* of a transaction, in seconds since 1970; 0: none
+			    */
 };
 
 /* A record of changed parameters has the new wal_log_hints, but not the old
@@ -408,6 +416,11 @@ static enum vouch_error_code hints_visit(void *data,
 	struct hints *hints = data;
 
 	(void)error;
+	if (hints->first_end == 0 && vouch__pg_record_is_commit(record) &&
+	    decoded->main.left >= sizeof(int64_t))
+		hints->first_end =
+			(int64_t)vouch__pg_u64(decoded->main.at) / 1000000 +
+			YEAR_2000;
 	if (record->manager == VOUCH_PG_RMGR_TRANSACTION && !hints->is_recorded)
 		hints->has_ended = 1;
 	if (record->manager != VOUCH_PG_RMGR_XLOG ||
@@ -448,6 +461,23 @@ target_wal_read(const struct vouch_files *files,
 	return VOUCH_OK;
 }
 
+/* pg_checksums leaves no trace in the WAL, but writes every file that has a
+ * page. Some shared catalog is otherwise as old as the data directory. */
+static int are_checksums_older(const struct vouch_config *config, int64_t time)
+{
+	char global[PATH_ROOM], path[PATH_MAX];
+	struct stat seen;
+
+	VOUCH_PG_JOIN(global, config->pgdata, "/global");
+	VOUCH_EACH_ENTRY (entry, global)
+		if (vouch__consists_of(entry->d_name, "0123456789") &&
+		    VOUCH_FITS(path, "%s/%s", global, entry->d_name) &&
+		    stat(path, &seen) == 0 && seen.st_size > 0 &&
+		    seen.st_mtime <= time)
+			return 1;
+	return time == 0;
+}
+
 /* pg_rewind finds a changed page only in this node's WAL, so hint bits must
  * have been logged ever since the fork. A standby sets them by its own
  * wal_log_hints, and its pg_control has that of its primary. */
@@ -467,7 +497,8 @@ target_check(const struct vouch_files *files,
 		return vouch__error_prefix(files->error,
 					   "could not read this node's WAL "
 					   "since the last common checkpoint");
-	if (control->data_checksums != 0 ||
+	if ((control->data_checksums != 0 &&
+	     are_checksums_older(files->config, hints.first_end)) ||
 	    (hints.are_logged &&
 	     vouch__pg_configured_ask(files->config, "wal_log_hints",
 				      files->deadline, setting,

@@ -10,6 +10,7 @@
 
 struct vouch_inventory;
 struct vouch_pg_places;
+struct vouch_pg_search;
 
 /* What rewinding and copying share. */
 
@@ -122,6 +123,22 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_restore_draft(const struct vouch_files *files,
 			const struct vouch_pg_clone *clone,
 			struct vouch_pg_places *places);
+
+/* Returns the LSN at which backup_label makes the replay start, or 0. */
+uint64_t vouch__pg_label_start(const struct vouch_config *config);
+/* Verifies the draft that `files` describes, and removes its manifest. A backup
+ * that was restored need not have a manifest, nor its WAL. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_manifest_verify(const struct vouch_files *files, int is_restored);
+
+/* Fails unless the draft has the file of every permanent relation, or its WAL
+ * will create or remove that file. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_relations_verify(const struct vouch_files *files, int is_rewound);
+/* The same after a replay. `before` has the gaps from before that replay. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_replay_verify(const struct vouch_files *files,
+			struct vouch_pg_search *before);
 
 /* Writes the name that a copy to `path` has until it is complete. */
 enum vouch_error_code vouch__pg_keep_draft(const char *path, char *draft,
