@@ -62,11 +62,13 @@ static void settings_pin(void)
 
 void vouch_announce(Datum unused)
 {
-	static const char is_own_table[] =
-		"SELECT FROM pg_class c, pg_namespace n"
-		" WHERE n.oid = relnamespace AND nspname = 'vouch'"
-		" AND relname = 'epoch' AND relkind = 'r'"
-		" AND nspowner = 10 AND relowner = 10";
+	/* The schema is vouch only while a member runs release 0.4.0. */
+	static const char own_schema[] =
+		"SELECT nspname FROM pg_class c, pg_namespace n"
+		" WHERE n.oid = relnamespace AND nspname IN ('pg_vouch', "
+		"'vouch')"
+		" AND relname = 'epoch' AND relkind IN ('r', 'p')"
+		" AND nspowner = 10 AND relowner = 10 ORDER BY 1 LIMIT 1";
 	struct epoch *epoch = &shared->epoch;
 
 	on_shmem_exit(on_worker_exit, 0);
@@ -78,13 +80,16 @@ void vouch_announce(Datum unused)
 	StartTransactionCommand();
 	(void)SPI_connect();
 	PushActiveSnapshot(GetTransactionSnapshot());
-	if (SPI_execute(is_own_table, true, 0) == SPI_OK_SELECT &&
+	if (SPI_execute(own_schema, true, 0) == SPI_OK_SELECT &&
 	    SPI_processed == 1)
-		(void)SPI_execute(psprintf("UPDATE vouch.epoch"
-					   " SET asynchronous_commits = true"
-					   " WHERE epoch = " UINT64_FORMAT,
-					   epoch->number),
-				  false, 0);
+		(void)SPI_execute(
+			psprintf("UPDATE %s.epoch"
+				 " SET asynchronous_commits = true"
+				 " WHERE epoch = " UINT64_FORMAT,
+				 SPI_getvalue(SPI_tuptable->vals[0],
+					      SPI_tuptable->tupdesc, 1),
+				 epoch->number),
+			false, 0);
 	PopActiveSnapshot();
 	(void)SPI_finish();
 	CommitTransactionCommand();

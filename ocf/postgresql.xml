@@ -128,7 +128,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string"/>
 </parameter>
 <parameter name="database" required="0" reloadable="1">
-<longdesc lang="en">The database that contains the schema "vouch".</longdesc>
+<longdesc lang="en">The database that contains the schema "pg_vouch".</longdesc>
 <shortdesc lang="en">Database for vouch's schema</shortdesc>
 <content type="string" default="postgres"/>
 </parameter>

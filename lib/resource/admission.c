@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file keeps the primary's tables in the schema vouch current. A member's
- * new incarnation is no evidence until the primary has seen it stream, and then
- * flush past a WAL position that was sampled afterwards (P6-S1).
+ * This file keeps the primary's tables in the schema pg_vouch current. A
+ * member's new incarnation is no evidence until the primary has seen it stream,
+ * and then flush past a WAL position that was sampled afterwards (P6-S1).
  */
 #include "resource/agent.h"
 #include "authority/own_epoch.h"
 #include "storage/state_file.h"
 
-/* A blocked write must not keep the monitor from reporting its result. Tables
- * that are damaged again at once are not repaired at each monitor. */
-enum { MEND_MS = 8000, AGAIN_S = 60 };
+/* A blocked write must not keep the monitor from reporting its result. */
+enum { MEND_MS = 8000 };
 
 /* Returns the damage if the tables are incomplete, or have another epoch than
  * this server. */
@@ -22,15 +21,14 @@ static const char *damage_of(const struct vouch_local *local,
 	if (local->epoch != marker->epoch ||
 	    local->epoch_timeline != marker->timeline ||
 	    strcmp(local->epoch_holder, marker->node) != 0)
-		return "the recorded epoch is outdated or from another "
-		       "cluster, as after restoring a dump";
+		return "the recorded epoch is outdated or from another cluster";
 	return NULL;
 }
 
-/* Users may drop or lock vouch's tables, or restore an old dump over them
- * (P6-S1). The primary then writes its epoch again, from its marker and its
- * grant. Returns true if the tables were damaged, so that every standby must be
- * admitted again. */
+/* Users may drop or lock vouch's tables, or replace their database (P6-S1).
+ * The primary then writes its epoch again, from the spare copy, or from its
+ * marker and its grant. Returns true if the tables were damaged, so that every
+ * standby must be admitted again. */
 static int records_repair(const struct agent *agent,
 			  const struct vouch_local *local)
 {
@@ -46,29 +44,18 @@ static int records_repair(const struct agent *agent,
 	damage = damage_of(local, &marker);
 	if (!damage || local->contract_pinned == VOUCH_UNKNOWN)
 		return 0;
-	if (!vouch__state_is_older(&agent->config, VOUCH_FILE_MENDED,
-				   AGAIN_S)) {
-		agent_reason(
-			"vouch's tables are damaged again. vouch repairs them "
-			"at most once a minute. (schema vouch in the database "
-			"%s: %s, P6-S1)",
-			agent->config.database, damage);
-		return 1;
-	}
 	code = vouch__epoch_row_restore(&agent->config, agent->engine, local,
 					&marker, agent_within(agent, MEND_MS),
 					&error);
 	if (code != VOUCH_OK) {
 		agent_reason(
 			"vouch's tables are damaged, and a failover may be "
-			"vetoed. Run: vouch doctor (schema vouch in the "
+			"vetoed. Run: vouch doctor (schema pg_vouch in the "
 			"database %s, %s: %s, P6-S1)",
 			agent->config.database, damage, error.text);
 		return 1;
 	}
-	AGENT_WARN(vouch__state_note_since(&agent->config, VOUCH_FILE_MENDED,
-					   &warning));
-	agent_log("P6-S1: the schema vouch in the database was damaged, and "
+	agent_log("P6-S1: the schema pg_vouch in the database was damaged, and "
 		  "has been repaired");
 	agent_log(damage);
 	return 1;

@@ -15,6 +15,7 @@
 #include "records/history/present_history.h"
 #include "records/authority/fencing_snapshot.h"
 #include "records/peers/observations.h"
+#include "records/sites/sites.h"
 #include "resource/worker/jobs.h"
 #include "standby/readiness.h"
 #include "standby/running_command.h"
@@ -144,6 +145,20 @@ int agent_positions_are_due(const struct agent_run *run)
 		vouch__rebuild_is_urgent(run->config));
 }
 
+/* The nodes of another site read the same records, so their releases count. */
+static void rights_renew(const struct agent_run *run)
+{
+	VOUCH_LOCAL(struct vouch_config, both);
+	VOUCH_LOCAL(struct vouch_sites, sites);
+
+	*both = *run->config;
+	if (!vouch__sites_are_known(run->config) ||
+	    (AGENT_WARN(vouch__sites_read(run->config, sites, &warning)) &&
+	     AGENT_WARN(vouch__sites_both(run->config, sites, both, &warning))))
+		run->agent->engine->rights_renew(
+			both, agent_within(run->agent, OWN_MS));
+}
+
 void agent_positions_record(struct agent_run *run)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_noted, noted, VOUCH_NODES_MAX);
@@ -152,8 +167,7 @@ void agent_positions_record(struct agent_run *run)
 	if (!agent_positions_are_due(run))
 		return;
 	if (run->state == AGENT_PRIMARY)
-		run->agent->engine->rights_renew(
-			run->config, agent_within(run->agent, OWN_MS));
+		rights_renew(run);
 	agent_feedback_expire(run);
 	if (vouch__rebuild_is_due(run->config) && agent_records_open(run))
 		vouch__records_rebuild(run->context, run->agent->deadline);

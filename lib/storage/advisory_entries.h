@@ -79,9 +79,6 @@
 	  "which standbys are eligible for "                                   \
 	  "promotion",                                                         \
 	  "never")                                                             \
-	X(MENDED, "records-written-again", 1, "the primary's monitor",         \
-	  "the primary's monitor",                                             \
-	  "when the schema vouch in the database was repaired", "never")       \
 	X(ASKED, "asked", 1, "the monitor", "the monitor",                     \
 	  "when the fencing history was last checked", "never")                \
 	X(DEGRADED, "degraded", 1, "the monitor", "the monitor",               \

@@ -21,7 +21,7 @@ STEPS = {
     "before the note of its claim": '"step":2',
     "before its claim": '"step":2\nsend',
     "after its claim": '"outcome":"open"',
-    "in its row's transaction": "INSERT INTO vouch.contract",
+    "in its row's transaction": "INSERT INTO pg_vouch.contract",
     "after its row": "sql COMMIT\nrename mark",
     "before the cluster is told": "rename mark\nfork",
     "after its grant's end": 'sql COMMIT\n"outcome":"disowned"',
@@ -66,7 +66,7 @@ def disable(it: Lab, nodes: Iterable[str] = NODES) -> None:
 
 def replays(report: Report, it: Lab, node: str, kind: str, rule: int) -> None:
     """The node's newest claim is journalled, explained and decided alike once more."""
-    request = it.sql(node, "select request_id from vouch.epoch where request_id like 'anew-%' order by epoch desc limit 1")
+    request = it.sql(node, "select request_id from pg_vouch.epoch where request_id like 'anew-%' order by epoch desc limit 1")
     verdict = json.loads(it.on(node, "vouch", "--output-as=json", "explain", request).stdout)
     again = it.on(node, "vouch", "replay", request, check=False)
     report.check("the claim of kind %s is explained and replayed" % kind, verdict["claim"] == kind and again.returncode == 0 and any(

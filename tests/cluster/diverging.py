@@ -73,7 +73,7 @@ def diverge(it: Servers) -> None:
     until("n1 has crashed", lambda: not os.path.exists(data(it) + "/postmaster.pid"))
     until("a standby is promoted", lambda: [it.agent(name, "monitor") for name in it.names[1:]] and it.promote("n2", "--assert-down=n1")[0] == 0)
     for name in it.names[2:]:
-        follows(it, name, "select max(epoch) from vouch.epoch", it.sql("n2", "select max(epoch) from vouch.epoch"))
+        follows(it, name, "select max(epoch) from pg_vouch.epoch", it.sql("n2", "select max(epoch) from pg_vouch.epoch"))
 
 
 @contextlib.contextmanager

@@ -120,6 +120,9 @@ class Lab:
     def sql(self, node, query):
         """One value, asked over the node's own socket. Debian's wrapper of psql would cost more than the question."""
         inside = vouchlab.lab.Lab(self.name)
+        # Beside release 0.4.0, the records are in another schema.
+        if "pg_vouch." in query and self.sql(node, "select to_regnamespace('pg_vouch') is null and to_regnamespace('vouch') > 0") == "t":
+            query = query.replace("pg_vouch.", "vouch.")
         programs = vouchlab.database.programs(inside) + "/" if inside.options["systemd"] else PG_BIN
         return self.on(node, "runuser", "-u", "postgres", "--", programs + "psql", "-XAtqd", "postgres", "-c",
                        query).stdout.strip()

@@ -12,7 +12,7 @@ from fresh import inside
 from labtest import PG_BIN, TOP, Failed, Lab, Report
 
 LEFT = """
-select (select count(*) from pg_replication_slots) + (select count(*) from pg_namespace where nspname = 'vouch') +
+select (select count(*) from pg_replication_slots) + (select count(*) from pg_namespace where nspname = 'pg_vouch') +
        (select count(*) from pg_db_role_setting), current_setting('synchronous_standby_names'),
        current_setting('cluster_name') like 'vouch%', current_setting('restart_after_crash'), pg_is_in_recovery()"""
 PAGE = os.path.join(TOP, "contrib", "doc", "remove-vouch.md")

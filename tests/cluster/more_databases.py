@@ -101,7 +101,7 @@ def resource(it: Lab, database: Database, model: str) -> str:
 
 
 def is_whole(it: Lab, database: Database, system: str) -> bool:
-    counted = "select count(distinct node) - 1 from vouch.admission" if system == "vouch" else "select 2"
+    counted = "select count(distinct node) - 1 from pg_vouch.admission" if system == "vouch" else "select 2"
     return ask(it, "n1", database, "select count(*), (%s), pg_is_in_recovery() from pg_stat_replication "
                                    "where state = 'streaming'" % counted) == "2|2|f"
 

@@ -36,7 +36,7 @@ def told(report, it, node, who):
 
 def alone(report, it, node, other):
     """The other one is gone for good, and every commit waits."""
-    epoch = int(it.sql(node, "select max(epoch) from vouch.epoch"))
+    epoch = int(it.sql(node, "select max(epoch) from pg_vouch.epoch"))
     done = it.on(node, "vouch", "--quiet", "--yes", "--reason=n2 burnt", "contract", "set", "--k=0", check=False, timeout=150)
     report.check("waits: one command lets the last node write alone", done.returncode == 0, done.stdout + done.stderr)
     it.sql(node, INSERT)

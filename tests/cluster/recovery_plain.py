@@ -94,7 +94,7 @@ class PlainCluster(Cluster):
         self.attempt(standbys, "monitor")
         happens(lambda: len(session.run("select 1 from pg_stat_replication where state = 'streaming'")) == len(standbys), 1)
         self.attempt([self.primary], "monitor")
-        return {(one.name,) for one in standbys} <= set(session.run("select node from vouch.admission"))
+        return {(one.name,) for one in standbys} <= set(session.run("select node from pg_vouch.admission"))
 
     def restart_standby(self, server: Server) -> None:
         self.vouch([server], "stop")

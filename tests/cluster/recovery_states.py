@@ -175,7 +175,7 @@ BEFORE_LAST_COMMIT = {
                           session_options=r"-c default_transaction_isolation=read\ committed"),
     "vacuum-full": State(sql("vacuum full pg_db_role_setting, pg_database, pg_authid, pg_class, pg_tablespace"), chance=0.12),
     "vacuum-full-records": State(lambda cluster: sql("vacuum full " + cluster.session.value(
-        "select string_agg('vouch.' || tablename, ', ') from pg_tables where schemaname = 'vouch'"))(cluster)),
+        "select string_agg('pg_vouch.' || tablename, ', ') from pg_tables where schemaname = 'pg_vouch'"))(cluster)),
     "dropped-tablespace": State(sql(TABLESPACE, "create database gone tablespace space", "drop database gone", "drop tablespace space"),
                                 chance=0.04),
     "tablespace": State(sql(TABLESPACE, "create table compared.placed tablespace space as select generate_series(1, 500) id"),

@@ -42,7 +42,7 @@ def everybody_counts(it: Lab) -> None:
 
 
 def incarnation(it: Lab, node: str, asked_on: str) -> str:
-    return it.sql(asked_on, "select incarnation from vouch.admission where node = '%s' order by serial desc limit 1" % node)
+    return it.sql(asked_on, "select incarnation from pg_vouch.admission where node = '%s' order by serial desc limit 1" % node)
 
 
 def rejoin(it: Lab, *words: str) -> subprocess.CompletedProcess[str]:

@@ -22,8 +22,8 @@ STEPS = {
     "marked": '"to":"AuthorityTransitioning"',       # the marker is durable
     "promote": 'pg_promote(',                        # just before PostgreSQL is asked
     "promoted": 'pg_promote(\nstandby_names',         # out of recovery, nothing verified
-    "verified": 'INSERT INTO vouch.epoch',           # on its new timeline, without the epoch's row
-    "row": 'INSERT INTO vouch.epoch\nrename marker', # the row is committed
+    "verified": 'INSERT INTO pg_vouch.epoch',           # on its new timeline, without the epoch's row
+    "row": 'INSERT INTO pg_vouch.epoch\nrename marker', # the row is committed
     "done": '"outcome":"done"',                      # the marker says which timeline
     "success": '"to":"PromotionSucceeded"',          # the grant is closed
 }

@@ -101,11 +101,11 @@ def adopted(it):
 def cut_off(report, it):
     """An adoption that fails at a later step is typed again, and is none until it is whole."""
     marker = "/var/lib/vouch/pgsql/marker"
-    it.sql("n1", "create schema vouch")
-    it.sql("n1", "create table vouch.epoch (epoch int)")
+    it.sql("n1", "set allow_system_table_mods = on; create schema pg_vouch")
+    it.sql("n1", "create table pg_vouch.epoch (epoch int)")
     done = it.on("n1", "vouch", "adopt", check=False)
     report.check("adoption: a log that takes no record is no adoption", done.returncode == 3 and done.stderr, done.stderr)
-    it.sql("n1", "drop schema vouch cascade")
+    it.sql("n1", "drop schema pg_vouch cascade")
     it.on("n1", "install", "-d", "-o", "postgres", marker)
     done = it.on("n1", "vouch", "adopt", check=False)
     report.check("adoption: nor is one without its marker", done.returncode == 3 and "marker" in done.stderr, done.stderr)
@@ -114,7 +114,7 @@ def cut_off(report, it):
     done = it.on("n1", "vouch", "--config=/tmp/two.conf", "adopt", check=False)
     report.check("adoption: one that was cut off is not ended with another contract than its row has (P6-S1)",
                  done.returncode == 3 and "ANY 2 of n2, n3" in done.stderr and it.sql(
-                     "n1", "select count(*) from vouch.contract") == "1", done.stderr)
+                     "n1", "select count(*) from pg_vouch.contract") == "1", done.stderr)
 
 
 def adoption(report):

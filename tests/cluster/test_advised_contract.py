@@ -23,8 +23,8 @@ def unfinished_change(c):
 
 def no_contract(c):
     """The output must not claim asynchronous replication for a contract that is unknown."""
-    update = "runuser -u postgres -- psql -Xc \"UPDATE vouch.contract SET phase = '%s' WHERE serial = %s\""
-    row = c.it.sql("n1", "SELECT max(serial) FROM vouch.contract WHERE phase = 'in-force'")
+    update = "runuser -u postgres -- psql -Xc \"UPDATE pg_vouch.contract SET phase = '%s' WHERE serial = %s\""
+    row = c.it.sql("n1", "SELECT max(serial) FROM pg_vouch.contract WHERE phase = 'in-force'")
     with c.spoiled("n1", update % ("announced", row), update % ("in-force", row)):
         c.shows("has no contract in force", "vouch contract show", r"\AThe contract in force is unknown", LOWER, "n1")
 

@@ -237,7 +237,7 @@ def is_not_admitted(report, it, newest, old):
 
 def admitted(report):
     with lab("ad") as it:
-        newest = "select incarnation from vouch.admission where node = 'n2' order by serial desc limit 1"
+        newest = "select incarnation from pg_vouch.admission where node = 'n2' order by serial desc limit 1"
         old = it.sql("n1", newest)
         ban(it, "n2")
         reclone(it, "n2", "n3")

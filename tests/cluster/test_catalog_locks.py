@@ -123,5 +123,5 @@ if __name__ == "__main__":
     if "--all" in sys.argv:
         sys.argv.remove("--all")
         os.environ["VOUCH_CATALOGS"] = "all"
-    sys.exit(main({"maintenance": each(maintenance, "pg_proc"), "advice": each(advice, "pg_authid pg_class pg_largeobject vouch.contract"),
+    sys.exit(main({"maintenance": each(maintenance, "pg_proc"), "advice": each(advice, "pg_authid pg_class pg_largeobject pg_vouch.contract"),
                    "standby": each(standby, "pg_class pg_database pg_largeobject"), "link": each(link, "pg_class")}))

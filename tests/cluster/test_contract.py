@@ -15,8 +15,8 @@ from anew import NODES  # noqa: E402
 from labtest import LAB, PG_BIN, lab, main  # noqa: E402
 from promotions import AS_POSTGRES, PLAINLY, ask_again, asked, ended, open_rules, primary, show  # noqa: E402
 
-PHASES = "select string_agg(phase || ' ' || k, ', ' order by serial) from vouch.contract where epoch = " \
-         "(select max(epoch) from vouch.epoch)"
+PHASES = "select string_agg(phase || ' ' || k, ', ' order by serial) from pg_vouch.contract where epoch = " \
+         "(select max(epoch) from pg_vouch.epoch)"
 
 
 def change(it, node, *words, check=True):
@@ -159,7 +159,7 @@ def changes(report):
                                    stderr=subprocess.DEVNULL)
         other = next(n for n in NODES if n != node)
         it.wait_for("it is announced", lambda: "announced 2" in it.sql(other, PHASES) or
-                    it.sql(other, "select max(k) from vouch.contract where phase = 'in-force'") == "2" and
+                    it.sql(other, "select max(k) from pg_vouch.contract where phase = 'in-force'") == "2" and
                     it.sql(node, "select 1") != "1", 60)
         node, _ = cut_off(it, report, node, "1 to 2, power cut while it is applied")
         running.wait(60)
@@ -305,12 +305,12 @@ def by_hand(report):
         report.check("contract: by hand: for the next monitor this primary has failed (P6-S1)", done.returncode == 9 and
                      "was not started by its agent" in done.stdout + done.stderr, done.stdout + done.stderr)
         it.wait_for("the others' logs say so", lambda: it.sql(
-            other, "select pinned from vouch.contract order by serial desc limit 1") == "f", 60)
+            other, "select pinned from pg_vouch.contract order by serial desc limit 1") == "f", 60)
         it.on(node, "crm_resource", "--resource", "pgsql", "--force-check", check=False, timeout=60)
         epoch = show(it, node)["epoch"]
         report.check("contract: by hand: the cluster has it, too", ended(it, other, epoch) == "disowned", ended(it, other, epoch))
         report.check("contract: by hand: it is said once", it.sql(
-            node, "select count(*) from vouch.contract where not pinned and epoch = (select max(epoch) from vouch.epoch)")
+            node, "select count(*) from pg_vouch.contract where not pinned and epoch = (select max(epoch) from pg_vouch.epoch)")
                      == "1", "more often")
         seen = json.loads(it.on(other, "vouch", "--output-as=json", "status").stdout)
         then = next(v["if_holder_were_excluded"] for v in seen["verdicts"] if v["candidate"] == other)

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1: vouch keeps its records in a database of the users', who restore an old dump over them and lock them, and set things
-for all roles. The primary goes on, writes the records again, and its loss is followed by a promotion that is proven, also in between."""
+"""P6-S1: users restore dumps, drop the database of vouch's records, lock the tables, and set things for all roles. Each restore
+succeeds, the primary goes on, and its loss is followed by a promotion that is proven, also in between."""
 import contextlib
 import json
 import os
@@ -14,8 +14,11 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import LAB, Lab, Report, lab, main  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
-NEWEST = "SET lock_timeout = '1s'; SELECT epoch || ' ' || holder FROM vouch.epoch ORDER BY epoch DESC LIMIT 1"
+NEWEST = "SET lock_timeout = '1s'; SELECT epoch || ' ' || holder FROM pg_vouch.epoch ORDER BY epoch DESC LIMIT 1"
 STARTED = "SELECT pg_postmaster_start_time()"
+SLOW = """CREATE FUNCTION slow() RETURNS boolean RETURN true; CREATE TABLE events (i int PRIMARY KEY CHECK (slow()));
+INSERT INTO events VALUES (1); CREATE OR REPLACE FUNCTION slow() RETURNS boolean RETURN pg_sleep(12) IS NOT NULL"""
+KEYS = "SELECT count(*) FROM pg_constraint WHERE conname = 'events_pkey'"
 
 
 def have(it: Lab, newest: str) -> bool:
@@ -31,7 +34,7 @@ def locks(it: Lab, node: str) -> typing.Iterator[None]:
     session = subprocess.Popen([LAB, "--name", it.name, "exec", node, "--", "runuser", "-u", "postgres", "--", "psql", "-XAtqd",
                                 "postgres"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     assert session.stdin and session.stdout
-    session.stdin.write("BEGIN; LOCK TABLE vouch.epoch, vouch.contract, vouch.admission; SELECT 'locked';\n")
+    session.stdin.write("BEGIN; LOCK TABLE pg_vouch.epoch, pg_vouch.contract, pg_vouch.admission; SELECT 'locked';\n")
     session.stdin.flush()
     assert session.stdout.readline() == "locked\n"
     try:
@@ -47,6 +50,7 @@ def damaged_records(report: Report) -> None:
         assert first
         it.wait_for("all stream", it.all_stream)
         as_postgres = "runuser", "-u", "postgres", "--"
+        it.sql(first, SLOW)
         it.on(first, *as_postgres, "pg_dump", "-Fc", "-f", "/tmp/yesterday", "postgres")
         dump = it.on(first, "base64", "-w0", "/tmp/yesterday").stdout
         second = next(node for node in NODES if node != first)
@@ -57,19 +61,41 @@ def damaged_records(report: Report) -> None:
         it.sql(second, "ALTER ROLE ALL SET synchronous_commit = on")
         it.sql(second, "ALTER DATABASE postgres SET synchronous_commit = local")
         it.on(second, "sh", "-c", "echo %s | base64 -d >/tmp/yesterday; chown postgres /tmp/yesterday" % dump)
-        done = it.on(second, *as_postgres, "pg_restore", "--clean", "--if-exists", "-d", "postgres", "/tmp/yesterday", check=False)
-        # The agent may write its records again between two of the dump's commands.
-        foreign = [line for line in done.stderr.splitlines() if line.startswith("Command was: ") and "vouch" not in line]
-        report.check("whatever of the dump is the users' own is restored", not foreign, done.stderr)
-        report.check("an old dump is restored, and the epoch is written again on all nodes", it.becomes(lambda: have(it, newest)),
-                     it.sql(second, NEWEST))
+        for options in (("-d", "postgres", "-j2"), ("-d", "template1", "--create")):
+            done = it.on(second, *as_postgres, "pg_restore", "--clean", "--if-exists", "--exit-on-error", *options, "/tmp/yesterday",
+                         check=False, timeout=120)
+            report.check("a slow pg_restore %s succeeds" % options[-1], done.returncode == 0 and it.sql(second, KEYS) == "1", done.stderr)
+            report.check("all nodes have the epoch afterwards", it.becomes(lambda: have(it, newest)), it.sql(second, NEWEST))
         with locks(it, second):
             report.check("locked for an hour, it is written again", it.becomes(lambda: have(it, newest)))
             report.check("the primary has run all the time", it.promoted() == second and it.sql(second, STARTED) == started)
-            it.sql(second, "DROP SCHEMA vouch CASCADE")
+            it.sql(second, "DROP SCHEMA pg_vouch CASCADE")
             it.run("power", "off", second)
             report.check("lost before it could write them once more, it is followed by another primary", it.becomes(lambda: it.promoted() not in (None, second)))
 
 
+def all_databases(report: Report) -> None:
+    """The primary is lost while pg_dumpall's script has dropped the database, and the script is repeated."""
+    with lab("dumpall") as it:
+        first = it.promoted()
+        assert first
+        it.wait_for("all stream", it.all_stream)
+        it.wait_for("all are eligible", lambda: have(it, it.sql(first, NEWEST)))
+        as_postgres = "runuser", "-u", "postgres", "--"
+        it.sql(first, "CREATE TABLE events (i int PRIMARY KEY)")
+        script = it.on(first, *as_postgres, "pg_dumpall", "--clean", "--if-exists").stdout
+        it.on(first, *as_postgres, "dropdb", "--maintenance-db=template1", "postgres")
+        it.run("power", "off", first)
+        report.check("without the database, another node takes over", it.becomes(lambda: it.promoted() not in (None, first)))
+        second = str(it.promoted())
+        it.on(second, *as_postgres, "createdb", "--maintenance-db=template1", "postgres", timeout=60)
+        done = it.on(second, *as_postgres, "sh", "-c", 'printf %s "$0" | psql -Xq postgres', script, timeout=120)
+        errors = [line for line in done.stderr.splitlines() if "ERROR" in line and "role" not in line and "current user" not in line]
+        report.check("only the roles that exist cause errors", not errors and it.sql(second, KEYS) == "1", done.stderr)
+        it.run("power", "on", first)
+        it.wait_for("all stream", it.all_stream)
+        report.check("all nodes have the new epoch", it.becomes(lambda: it.sql(second, NEWEST) != "" and have(it, it.sql(second, NEWEST))))
+
+
 if __name__ == "__main__":
-    sys.exit(main({"damaged_records": damaged_records}))
+    sys.exit(main({"damaged_records": damaged_records, "all_databases": all_databases}))

@@ -42,7 +42,7 @@ def there(it: Lab, report: Report) -> None:
 
 def survives(it: Lab, report: Report) -> str:
     it.wait_for("both standbys are admitted", lambda: it.sql(
-        "n1", "select count(distinct node) from vouch.admission where node <> 'n1'") == "2")
+        "n1", "select count(distinct node) from pg_vouch.admission where node <> 'n1'") == "2")
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1")
     new = str(it.promoted())

@@ -84,7 +84,7 @@ def crashed(it, report):
 
 def power_off(it, report):
     it.wait_for("both standbys are admitted", lambda: it.sql(
-        "n1", "select count(distinct node) from vouch.admission where node <> 'n1'") == "2")
+        "n1", "select count(distinct node) from pg_vouch.admission where node <> 'n1'") == "2")
     it.run("power", "off", "n1")
     it.run("wait", "promoted", "--not", "n1", "--timeout", "120", timeout=150)
     new = it.promoted()
@@ -117,7 +117,7 @@ def back(it, report, new):
     report.check("guard, k=1: back to PAF alone, on the same primary", True)
     done = it.on(new, "vouch", "adopt", check=False)
     report.check("guard, k=1: no second adoption over what is on record", done.returncode == 3, done.stdout + done.stderr)
-    it.sql(new, "drop schema vouch cascade; alter database template1 reset vouch.records")
+    it.sql(new, "drop schema pg_vouch cascade; alter database template0 reset vouch.records")
     it.on(new, "cibadmin", "--delete-all", "--force", "--xpath",
           "//cluster_property_set[starts-with(@id,'vouch-pgsql-')]")
     for node in NODES:

@@ -25,9 +25,9 @@ def test_restart_keeps_a_pause(cluster, report):
 
 def test_delay_outlasts_a_crash(cluster, report):
     mistake_make(cluster, "alter system set recovery_min_apply_delay = '1h'", "select pg_reload_conf()")
-    epoch = cluster.sql("n1", "select max(epoch) from vouch.epoch")
+    epoch = cluster.sql("n1", "select max(epoch) from pg_vouch.epoch")
     cluster.on("n1", "kill", "-KILL", cluster.sql("n1", "select pid from pg_stat_activity where backend_type = 'background writer'"))
-    cluster.wait_for("there is a new primary", lambda: (cluster.sql(cluster.promoted() or "n1", "select max(epoch) from vouch.epoch") or "") > epoch)
+    cluster.wait_for("there is a new primary", lambda: (cluster.sql(cluster.promoted() or "n1", "select max(epoch) from pg_vouch.epoch") or "") > epoch)
     cluster.run("wait", "idle")
     report.check("n3 keeps the rows", cluster.sql("n3", ROWS) == "1000")
     primary = cluster.promoted()

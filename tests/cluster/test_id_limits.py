@@ -16,7 +16,7 @@ BURN = """set client_min_messages = error; create temp table burn (); do $$ begi
   begin insert into burn default values; exception when unique_violation then null; end; end loop; end $$"""
 # This transaction needs a transaction ID and a multixact ID.
 WRITE = "begin; select from orders for share; savepoint s; update orders set id = id + 1; commit"
-RECORDED = "select timeline = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int from vouch.epoch order by epoch desc limit 1"
+RECORDED = "select timeline = ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int from pg_vouch.epoch order by epoch desc limit 1"
 
 
 def as_postgres(it, node, *words, check=True):

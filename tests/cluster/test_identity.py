@@ -32,7 +32,7 @@ def everybody_counts(it):
 
 
 def admitted(it, node):
-    return it.sql(it.promoted(), "select incarnation from vouch.admission where node = '%s' order by serial desc limit 1" % node)
+    return it.sql(it.promoted(), "select incarnation from pg_vouch.admission where node = '%s' order by serial desc limit 1" % node)
 
 
 def maintenance(it, node, wanted):
@@ -108,7 +108,7 @@ def unanswered(it, report):
     for by_hand in (False, True):
         node = it.promoted()
         other = next(n for n in NODES if n != node)
-        epoch = int(it.sql(node, "select max(epoch) from vouch.epoch"))
+        epoch = int(it.sql(node, "select max(epoch) from pg_vouch.epoch"))
         maintenance(it, other, True)
         if by_hand:
             pg_ctl(it, node, "-m", "fast", "stop")

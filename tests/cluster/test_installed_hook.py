@@ -95,7 +95,7 @@ def begin(report, it):
         it.on(node, "sh", "-c", "echo manager=none >>" + CONFIG)
     it.on("n1", "vouch", "--quiet", "adopt")
     for node in NODES:
-        it.wait_for("the adoption reached " + node, lambda n=node: it.sql(n, "select count(*) from vouch.epoch") == "1")
+        it.wait_for("the adoption reached " + node, lambda n=node: it.sql(n, "select count(*) from pg_vouch.epoch") == "1")
     for node in NODES:
         it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "-w", "-m", "fast", "stop")
     roles = [role(it, node, "recover") for node in NODES]

@@ -49,12 +49,12 @@ def switchover(report: Report) -> None:
 
 def commit_before_row(it: Lab, report: Report, name: str, candidate: str) -> None:
     """The agent stalls, so a standby acknowledges a commit on a timeline that has no epoch row."""
-    epoch = it.sql("n3", "select max(epoch) from vouch.epoch")
+    epoch = it.sql("n3", "select max(epoch) from pg_vouch.epoch")
     it.on(candidate, "kill", "-STOP", *it.on(candidate, "pgrep", "-f", "/postgresql promote$").stdout.split())
     it.on(candidate, "rm", "/tmp/promoting")
     it.wait_for(candidate + " accepts writes", lambda: it.sql(candidate, "select pg_is_in_recovery()") == "f")
     it.sql(candidate, "insert into orders values (101)")
-    report.check(name + ": a commit is acknowledged before the epoch row", it.sql(candidate, "select max(epoch) from vouch.epoch") == epoch)
+    report.check(name + ": a commit is acknowledged before the epoch row", it.sql(candidate, "select max(epoch) from pg_vouch.epoch") == epoch)
 
 
 def followed(report: Report) -> None:

@@ -73,10 +73,10 @@ def opened(word, hexadecimal):
 
 
 def token_yields(it, report, word):
-    text = opened(word, as_token(it, word, "select vouch.invitation()").stdout.strip())
+    text = opened(word, as_token(it, word, "select pg_vouch.invitation()").stdout.strip())
     report.check("token: it yields the password of vouch's role, and no other secret",
                  "*:*:*:vouch:" in text and not any(secret in text for secret in SECRETS), [s for s in SECRETS if s in text])
-    report.check("token: its role cannot fetch the configuration files", as_token(it, word, "select vouch.invitation_files()").returncode != 0)
+    report.check("token: its role cannot fetch the configuration files", as_token(it, word, "select pg_vouch.invitation_files()").returncode != 0)
 
 
 def state_of(it, node):

@@ -96,7 +96,7 @@ def counted(it):
     if it.streaming(primary) < 2:
         it.rejoin_forked()
     sql = ("select count(*) from pg_stat_replication r where state = 'streaming' and exists (select from "
-           "vouch.admission a where a.node = split_part(r.application_name, '/', 1))")
+           "pg_vouch.admission a where a.node = split_part(r.application_name, '/', 1))")
     return it.sql(primary, sql) == "2"
 
 
@@ -108,7 +108,7 @@ def what_counts(it):
     return {"authority": authority(it, primary),
             "streams": it.sql(primary, "select string_agg(application_name || ' ' || state || ' ' || sync_state, ', ') "
                                        "from pg_stat_replication"),
-            "admitted": it.sql(primary, "select string_agg(a::text, ', ') from vouch.admission a"),
+            "admitted": it.sql(primary, "select string_agg(a::text, ', ') from pg_vouch.admission a"),
             "logs": {n: it.on(n, "sh", "-c", "tail -n 12 /var/log/postgresql/vouch.log "
                               "/var/log/pacemaker/pacemaker.log", check=False).stdout[-3000:]
                      for n in alive(it)}}

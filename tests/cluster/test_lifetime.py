@@ -297,9 +297,9 @@ def six_hundred(report):
         early, late = seen[2], sizes(it, node)
         report.check("600: the evidence, the CIB and the state files are as large as after 100 crashes",
                      all(late[what] <= early[what] * 1.2 + 2 for what in ("decision_bytes", "cib_kb", "state_files")), (early, late))
-        rows = it.sql(node, "select greatest((select count(*) from vouch.epoch), (select count(*) from vouch.contract), "
-                            "(select count(*) from vouch.admission))")
-        report.check("600: no table of the schema vouch has more than 130 rows", int(rows) <= 130, rows)
+        rows = it.sql(node, "select greatest((select count(*) from pg_vouch.epoch), (select count(*) from pg_vouch.contract), "
+                            "(select count(*) from pg_vouch.admission))")
+        report.check("600: no table of the schema pg_vouch has more than 130 rows", int(rows) <= 130, rows)
         it.on(node, "crm_standby", "--node", "n3", "--delete")
         # PostgreSQL waits two seconds at the end of each timeline. A signal ends that wait.
         end = time.monotonic() + CATCH_UP_S

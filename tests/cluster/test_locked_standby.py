@@ -84,5 +84,5 @@ def each(case, default):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"held": each(held, "pg_class pg_authid vouch.epoch"), "released": each(released, "pg_class pg_authid"),
+    sys.exit(main({"held": each(held, "pg_class pg_authid pg_vouch.epoch"), "released": each(released, "pg_class pg_authid"),
                    "changed": each(changed, "pg_proc")}))

@@ -31,10 +31,10 @@ def settle(it):
 
 def replace(it, action):
     """Returns the primary of the next epoch."""
-    epoch = int(it.sql("n1", "select max(epoch) from vouch.epoch"))
+    epoch = int(it.sql("n1", "select max(epoch) from pg_vouch.epoch"))
     action(it.promoted())
     it.wait_for("both nodes have the next epoch", lambda: all(
-        int(it.sql(node, "select max(epoch) from vouch.epoch") or 0) > epoch for node in NODES))
+        int(it.sql(node, "select max(epoch) from pg_vouch.epoch") or 0) > epoch for node in NODES))
     settle(it)
     return it.promoted()
 

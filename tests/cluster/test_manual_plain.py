@@ -22,7 +22,7 @@ def plain(report: Report) -> None:
         for node in NODES:
             it.on(node, "sh", "-c", 'echo "$1" >>/etc/vouch/pgsql.conf', "add", manager.strip())
         step(report, it, ("n1",), adopt)
-        it.wait_for("n2 has the adoption", lambda: it.sql("n2", "select count(*) from vouch.epoch") == "1")
+        it.wait_for("n2 has the adoption", lambda: it.sql("n2", "select count(*) from pg_vouch.epoch") == "1")
         for node in NODES:
             it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", "/var/lib/postgresql/vouch", "-w", "-m", "fast",
                   "stop")

@@ -32,7 +32,7 @@ def settled(it, others):
     """Every standby as it runs now is admitted, and each standby's own log says so."""
     shown = json.loads(it.on(others[0], "vouch", "--output-as=json", "status").stdout)
     runs = {m["name"]: m["incarnation"] for m in shown["members"]}
-    newest = "select incarnation from vouch.admission where node = '%s' order by serial desc limit 1"
+    newest = "select incarnation from pg_vouch.admission where node = '%s' order by serial desc limit 1"
     return all(runs[n] and it.sql(asked, newest % n) == runs[n] for n in others for asked in others)
 
 

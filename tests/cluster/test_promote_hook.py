@@ -38,7 +38,7 @@ def promote_hook(report):
         it.on("n1", "vouch", "--cluster=none", "--quiet", "adopt")
         for node in ("n2", "n3"):
             it.wait_for("the adoption reached " + node,
-                        lambda n=node: it.sql(n, "select count(*) from vouch.epoch") == "1")
+                        lambda n=node: it.sql(n, "select count(*) from pg_vouch.epoch") == "1")
         for node in ("n1", "n2", "n3"):
             it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "-w",
                   "-m", "fast", "stop")
@@ -80,7 +80,7 @@ def admitted(it):
     """No manager runs the monitors: by theirs the standbys find the new primary, by its own it admits them."""
     for node in ("n2", "n3", "n1"):
         agent(it, node, "monitor", check=False)
-    return it.sql("n1", "select count(distinct node) from vouch.admission where node in ('n2', 'n3')") == "2"
+    return it.sql("n1", "select count(distinct node) from pg_vouch.admission where node in ('n2', 'n3')") == "2"
 
 
 def two_at_once(report, it):
@@ -160,7 +160,7 @@ def two_plain_servers(report):
         for node in nodes:
             it.on(node, "sh", "-c", "echo manager=none >>/etc/vouch/pgsql.conf")
         it.on("n1", "vouch", "adopt")
-        it.wait_for("the adoption reached n2", lambda: it.sql("n2", "select count(*) from vouch.epoch") == "1")
+        it.wait_for("the adoption reached n2", lambda: it.sql("n2", "select count(*) from pg_vouch.epoch") == "1")
         for node in nodes:
             it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "-w",
                   "-m", "fast", "stop")

@@ -96,7 +96,7 @@ def failover(report):
 
 def two(report):
     with lab("ut", "--nodes", "2") as it:
-        it.wait_for("n2 is admitted", lambda: it.sql("n1", "select count(*) > 0 from vouch.admission where node = 'n2'") == "t")
+        it.wait_for("n2 is admitted", lambda: it.sql("n1", "select count(*) > 0 from pg_vouch.admission where node = 'n2'") == "t")
         batch_begin(it, "n1", NODES[:2])
         standbys_restart(it, "n1", ("n2",))
         rows = commit(it, "n1")

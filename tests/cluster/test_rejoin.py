@@ -39,7 +39,7 @@ def changes(it, node):
 
 def grant_stands(report, it, new, more):
     """What was granted where there is quorum is not taken back by one who comes with more changes (P6-A1)."""
-    wanted = int(it.sql(new, "select max(epoch) from vouch.epoch"))
+    wanted = int(it.sql(new, "select max(epoch) from pg_vouch.epoch"))
     seen = {node: changes(it, node) for node in NODES}
     report.check("rejoin: by copy: n1 came back with more changes of the configuration than the others had", more, seen)
     report.check("rejoin: by copy: the grant of the epoch that began meanwhile stands, on every node (P6-A1)",

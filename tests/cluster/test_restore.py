@@ -22,7 +22,7 @@ from signing import sign  # noqa: E402
 
 STOP, BEGIN = manual.commands("restore-from-backup.md", "Restore the cluster")
 COMMAND, OTHER, OLD = ("vouch %s --reason=test" % name for name in ("bootstrap", "accept-loss", "begin-anew"))
-TIMELINE = "select timeline from vouch.epoch order by epoch desc limit 1"
+TIMELINE = "select timeline from pg_vouch.epoch order by epoch desc limit 1"
 
 
 def all_have(it, total, nodes=NODES):
@@ -95,7 +95,7 @@ def restore(report):
         report.check("restore: n2 has kept its old directory",
                      it.on("n2", "sh", "-c", "ls %s.before-anew-*/global/pg_control" % PGDATA, check=False).returncode == 0)
         report.check("restore: on a timeline above the old ones",
-                     it.sql("n1", "select timeline > %s from vouch.epoch where request_id like 'anew-%%'" % old) == "t")
+                     it.sql("n1", "select timeline > %s from pg_vouch.epoch where request_id like 'anew-%%'" % old) == "t")
         said = it.on("n1", "vouch", "history").stdout
         report.check("restore: the history keeps the switchover, and has the loss", "n2 promoted" in said and "loss" in said, said)
         it.run("power", "on", "n3")

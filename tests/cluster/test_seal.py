@@ -241,7 +241,7 @@ def found_by_monitor(report):
                     ended(it, other, epoch) == "disowned", 60)
         report.check("seal: found by a monitor: the cluster has the seal as broken, and the epoch as disowned (P6-A1)", True)
         report.check("seal: found by a monitor: the log says so, too", it.sql(
-            node, "select pinned from vouch.contract order by serial desc limit 1") == "f", "it does not")
+            node, "select pinned from pg_vouch.contract order by serial desc limit 1") == "f", "it does not")
         _, verdict = it.asked(other)
         report.check("seal: found by a monitor: nobody else may be promoted, and not for what answers alone", 565 in unproven(verdict),
                      verdict["why"])

@@ -67,7 +67,7 @@ def two(report: Report) -> None:
         it.run("wait", "promoted", "--not", former)
         report.check("two nodes serve reads after a failover", serves(it, new))
         report.check("the survivor knows that the lost epoch had the module",
-                     it.sql(new, "select server_module from vouch.epoch order by epoch desc offset 1 limit 1") == "active")
+                     it.sql(new, "select server_module from pg_vouch.epoch order by epoch desc offset 1 limit 1") == "active")
         full_slots(it, report, new)
 
 

@@ -85,9 +85,6 @@ def managers(it, report):
 
 
 def obstacles(it, report):
-    it.sql("n1", "create schema vouch")
-    refused(it, report, "a schema with vouch's name", "schema vouch", "database=NAME")
-    it.sql("n1", "drop schema vouch")
     it.sql("n1", "select pg_create_logical_replication_slot('vouch_n2', 'test_decoding')")
     refused(it, report, "a slot with a member's name", "vouch_n2")
     it.sql("n1", "select pg_drop_replication_slot('vouch_n2')")

@@ -119,7 +119,7 @@ def new_cluster(report: Report) -> None:
 
 def crash(it: Lab) -> tuple[str, str]:
     """Returns what history and explain report of the next promotion."""
-    query, primary = "select max(epoch) from vouch.epoch", primary_of(it)
+    query, primary = "select max(epoch) from pg_vouch.epoch", primary_of(it)
     epoch = it.sql(primary, query)
     it.on(primary, "kill", "-KILL", it.sql(primary, "select pid from pg_stat_activity where backend_type = 'walwriter'"))
     it.wait_for("both nodes have the next epoch", lambda: all(it.sql(node, query) != epoch for node in NODES) and survives(it))

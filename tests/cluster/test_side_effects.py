@@ -49,13 +49,13 @@ def published_before(db: Database, report: Report) -> None:
     pgdata = "--pgdata=" + db.data
     db.shell("n1", "{0}initdb -ND /tmp/subscriber; {0}pg_ctl -D /tmp/subscriber -l /tmp/subscriber/log -o '-p 5555' start"
              .format(AS_POSTGRES + PG_BIN))
-    report.check("setup warns of a database that has other tables", "--exclude-schema=vouch" in db.vouch("n1", "setup", pgdata, "--dry-run"))
+    report.check("setup warns of a database that has other tables", "wal2json" in db.vouch("n1", "setup", pgdata, "--dry-run"))
     subscriber(db, "create table steps (done timestamptz)")
     subscribe(db, "postgres", "orders")
     db.shell("n1", "printf '%%s\\n' name=trial manager=none 'members=n1=10.86.0.11 n2=10.86.0.12' pgdata=%s config_file=%s/postgresql.conf"
              " repl_user=postgres >/tmp/trial.conf" % (db.data, db.etc))
     done = db.it.on("n1", "vouch", "adopt", "--config=/tmp/trial.conf", check=False)
-    db.expect(done.returncode == 3 and "everything" in done.stderr and not db.sql("select to_regnamespace('vouch')"), done.stderr)
+    db.expect(done.returncode == 3 and "everything" in done.stderr and not db.sql("select to_regnamespace('pg_vouch')"), done.stderr)
     parameter = re.findall(r"database=\w+", db.refuses("n1", "setup " + pgdata, "everything"))
     report.check("setup and adopt refuse, and name the publication", not db.wrong, db.wrong)
     db.token = fresh.scripted(db.it, "n1", "setup", pgdata, *parameter)["word"]
@@ -70,10 +70,11 @@ def published_later(db: Database, report: Report) -> None:
     db.replicates()
     db.until("the subscriber stops", lambda: db.shell("n1", "grep 'ERROR.*vouch' /tmp/subscriber/log"))
     db.sql(fixes(db.it, "publications")[0].split("on the primary: ")[1], database="vouch_records")
-    subscriber(db, "create schema vouch")
-    db.shell("n1", "{0}pg_dump -sOx -t 'vouch.*' vouch_records | {0}psql -Xqp 5555".format(AS_POSTGRES))
+    subscriber(db, "set allow_system_table_mods = on; create schema pg_vouch")
+    db.shell("n1", "{0}pg_dump -sOx -t 'pg_vouch.*' -t 'information_schema.vouch_*' vouch_records | {0}psql -Xqp 5555"
+             .format(AS_POSTGRES))
     report.check("doctor's fix and the manual's steps resume a stopped subscriber", receives(db, "vouch_records", "prices"))
-    subscriber(db, "drop schema vouch cascade")
+    subscriber(db, "drop schema pg_vouch cascade")
     db.vouch("n1", "restart", "n1")
     db.replicates()
     report.check("the next promotion does not stop it", receives(db, "vouch_records", "prices"))

@@ -122,7 +122,7 @@ def unban(it, node):
 
 
 def admission(it, node):
-    return it.sql(it.promoted(), "select incarnation from vouch.admission where node = '%s' order by serial desc limit 1" %
+    return it.sql(it.promoted(), "select incarnation from pg_vouch.admission where node = '%s' order by serial desc limit 1" %
                   node)
 
 

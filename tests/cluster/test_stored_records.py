@@ -4,6 +4,7 @@
 release itself (stored_records). One server without a cluster; the configuration of the cluster is test_cluster_stored's."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -96,8 +97,11 @@ def stored(report, release):
     os.chmod(state, 0o755)
     try:
         run(pair, "up", base, PORT)
+        # Without a sign that the rows are this server's, they would count as a restored dump.
+        with open(os.path.join(STORED, release, "vouch.sql")) as sql:
+            incarnation = re.findall(r"^\d+\tn1\t(\w+)\t", sql.read(), re.M)[-1]
         run("runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", pgdata, "-w", "-s", "-l",
-            base + "/log", "-o", "-p %s -k %s" % (PORT, base), "start")
+            base + "/log", "-o", "-p %s -k %s -c cluster_name=vouch:pgsql:n1:%s" % (PORT, base, incarnation), "start")
         with open(os.path.join(STORED, release, "vouch.sql")) as sql:
             done = subprocess.run(["runuser", "-u", "postgres", "--", "psql", "-XAtqv", "ON_ERROR_STOP=1", "-h", base, "-p", PORT,
                                    "postgres"], stdin=sql, capture_output=True, text=True, check=False, timeout=60)

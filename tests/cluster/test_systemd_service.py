@@ -98,7 +98,7 @@ def reloads(m):
            "No setting needs a restart")
     m.report.check("service: every node has reloaded", all(m.it.sql(node, "show work_mem") == "7MB" for node in fresh.NODES))
     m.sh("n3", "echo Shared_Buffers=40MB >$etc/conf.d/a.conf")
-    m.it.sql("n1", "drop function vouch.reload()")  # as under an earlier release
+    m.it.sql("n1", "drop function pg_vouch.reload()")  # as under an earlier release
     m.says("it names what needs a restart", "n1", "vouch reload", "n3: a restart is needed for shared_buffers\n", "vouch restart")
     for file, line in (("conf.d/a.conf", "work_mem = much"), ("conf.d/a.conf", "= ="), ("conf.d/a.conf", "no_such = 1"),
                        ("pg_ident.conf", "map")):
@@ -189,7 +189,7 @@ def crash_alone(m):
                "systemctl restart vouch-server@pgsql", lacks="adopt")
         m.says("that command starts a standby on " + node, node, "systemctl restart vouch-server@pgsql; vouch monitor", "standby")
         # Without Pacemaker, a standby that has the new timeline but not its epoch row causes a veto.
-        m.wait_until("n2", "runuser -u postgres -- psql -XAtc 'select max(epoch) from vouch.epoch' | grep -x 3")
+        m.wait_until("n2", "runuser -u postgres -- psql -XAtc 'select max(epoch) from pg_vouch.epoch' | grep -x 3")
     m.says("a stop of the unit stops the server", "n1", "systemctl stop vouch-server@pgsql; vouch monitor", "stopped", fails=True)
     m.says("a reload of a stopped server fails", "n1", "systemctl start postgresql; systemctl reload postgresql", "failed", fails=True)
     done = m.sh("n2", "echo shared_buffers=40MB >$etc/conf.d/a.conf; vouch reload --output-as=json", check=False)

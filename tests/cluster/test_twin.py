@@ -31,7 +31,7 @@ def receivers(it, signal, *nodes):
 
 def newest(it, node):
     """Timeline, where it began, and epoch of the newest row."""
-    return it.sql(node, "select timeline, start_lsn, epoch from vouch.epoch order by epoch desc limit 1").split("|")
+    return it.sql(node, "select timeline, start_lsn, epoch from pg_vouch.epoch order by epoch desc limit 1").split("|")
 
 
 def promoted_apart(it):

@@ -26,7 +26,7 @@ def on_fresh_nodes(report: Report) -> None:
         sites.add(it)
         sites.whole(it)
         report.check("fresh: the join token has ended with the last join", it.sql(
-            "n1", "select rolcanlogin, to_regproc('vouch.invitation') is null from pg_roles where rolname = 'vouch_join'") == "f|t")
+            "n1", "select rolcanlogin, to_regproc('pg_vouch.invitation') is null from pg_roles where rolname = 'vouch_join'") == "f|t")
         report.check("fresh: a node that has joined needs no token", not fresh.join(it, "n4", "00000-00000-00000-00000", "n1=10.86.0.11")["changed"])
         report.check("fresh: a join that is typed again changes nothing", "Nothing was changed" in fresh.fed(
             it, "n5", "join", "n1=10.86.0.11", "--yes", "--token-file=-",

@@ -63,9 +63,9 @@ def pending(report: Report) -> None:
     """A raise is interrupted at its barrier row, when the server already enforces it."""
     with sites.two_sites("sl", *live.MODULE) as it:
         it.run("workload", "start", "--rate", "5")
-        locks = " from pg_locks where relation = 'vouch.contract'::regclass and "
+        locks = " from pg_locks where relation = 'pg_vouch.contract'::regclass and "
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            pool.submit(it.on, "n1", *POSTGRES, PG_BIN + "psql", "-Xc", "lock vouch.contract in share mode; select pg_sleep(200)",
+            pool.submit(it.on, "n1", *POSTGRES, PG_BIN + "psql", "-Xc", "lock pg_vouch.contract in share mode; select pg_sleep(200)",
                         check=False, timeout=300)
             it.wait_for("the table is locked", lambda: it.sql("n1", "select pid" + locks + "mode = 'ShareLock'"))
             change = pool.submit(sites.said, it, "n1", "contract", "set", "--k=2", "--yes")

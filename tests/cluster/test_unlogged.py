@@ -124,7 +124,7 @@ def switchover(report, it):
 def leave(report, it):
     role = it.sql("n1", "select rolname from pg_roles where rolreplication and not rolsuper and rolname !~ 'join'")
     psql(it, "n1", "app", FILL, "create table orders (id int)", "begin", "insert into orders values (1)", "prepare transaction 'open'")
-    psql(it, "n1", "postgres", "create view epochs as select * from vouch.epoch", "create publication p for table vouch.epoch",
+    psql(it, "n1", "postgres", "create view epochs as select * from pg_vouch.epoch", "create publication p for table pg_vouch.epoch",
          "create table vouch.notes (id serial primary key)", "create table given as select 1", "alter table given owner to " + role,
          "create role reader in role " + role, "select pg_create_physical_replication_slot('vouch_backup')")
     shell(it, "n1", "mv {0}/pg_hba.conf {0}/hba.real; ln -s hba.real {0}/pg_hba.conf; chown root:postgres {0}/hba.real; "
@@ -139,7 +139,7 @@ def leave(report, it):
                  said[-900:])
     report.check("leave keeps the rows", has_rows(it, "n1") and held(it, "n1") == "")
     left = it.sql("n1", "select string_agg(slot_name, ' ' order by slot_name), (select string_agg(gid, ' ') from pg_prepared_xacts), "
-                        "to_regnamespace('vouch'), to_regrole('%s') from pg_replication_slots where slot_name ~ 'vouch'" % role)
+                        "to_regnamespace('pg_vouch'), to_regrole('%s') from pg_replication_slots where slot_name ~ 'vouch'" % role)
     report.check("only vouch's slots, schema and role are gone", left == "vouch_backup|open||", left)
     seen = shell(it, "n1", "readlink {0}/pg_hba.conf; stat -c '%U:%G %a' {0}/hba.real; grep -c vouch {0}/hba.real || true".format(ETC))
     report.check("pg_hba.conf keeps its link, owner and mode", seen.split() == ["hba.real", "root:postgres", "660", "0"], seen)

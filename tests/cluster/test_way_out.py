@@ -12,7 +12,7 @@ from leaving import SHELL, commands  # noqa: E402
 
 LEFT = """
 select (select count(*) from pg_settings where source = 'command line' and name not in ('config_file', 'data_directory')),
-       (select count(*) from pg_replication_slots), (select count(*) from pg_namespace where nspname = 'vouch'),
+       (select count(*) from pg_replication_slots), (select count(*) from pg_namespace where nspname = 'pg_vouch'),
        current_setting('synchronous_standby_names') || current_setting('primary_conninfo') ||
        coalesce(substring(current_setting('cluster_name') from '^vouch.*'), ''),
        current_setting('restart_after_crash'), pg_is_in_recovery()"""

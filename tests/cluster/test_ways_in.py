@@ -215,7 +215,7 @@ def promote(report: Report, count: int) -> None:
         it.on("n1", "crm_attribute", "--name", "stonith-enabled", "--update", "false")
         database.in_parallel(lambda node: it.on(node, "pacemakerd", "--shutdown", timeout=300), NODES)
         adopt(it, "manager=none")
-        it.wait_for("the standbys have the adoption", lambda: all(it.sql(node, "select count(*) from vouch.epoch") == "1" for node in NODES))
+        it.wait_for("the standbys have the adoption", lambda: all(it.sql(node, "select count(*) from pg_vouch.epoch") == "1" for node in NODES))
         for node in NODES:
             it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "stop")
         for node in NODES:

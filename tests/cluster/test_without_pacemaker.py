@@ -20,7 +20,7 @@ def test_switchover(report):
         for node in NODES:
             it.on(node, "sh", "-c", "echo manager=none >>/etc/vouch/pgsql.conf")
         report.command("the primary is adopted", vouch(it, "n1", "adopt"))
-        it.wait_for("n2 has the adoption", lambda: it.sql("n2", "select count(*) from vouch.epoch") == "1")
+        it.wait_for("n2 has the adoption", lambda: it.sql("n2", "select count(*) from pg_vouch.epoch") == "1")
         for node in NODES:
             it.on(node, "runuser", "-u", "postgres", "--", PG_BIN + "pg_ctl", "-D", PGDATA, "-w", "-m", "fast", "stop")
         for node in NODES:

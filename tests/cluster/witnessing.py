@@ -75,7 +75,7 @@ def roles(it: Lab) -> tuple[str, ...]:
     count = len(vouchlab.lab.Lab(it.name).nodes)
     it.wait_for("all stream", lambda: it.all_stream(count - 1))
     primary = it.promoted()
-    it.wait_for("all are admitted", lambda: it.sql(primary, "select count(distinct node) from vouch.admission") == str(count))
+    it.wait_for("all are admitted", lambda: it.sql(primary, "select count(distinct node) from pg_vouch.admission") == str(count))
     it.run("wait", "idle")
     return (primary, *(n for n in NODES[:count] if n != primary))
 

@@ -255,7 +255,9 @@ def admitted(lab, node):
         return set()
     try:
         with connection.cursor() as cursor:
-            cursor.execute("SELECT DISTINCT node FROM vouch.admission")
+            # Release 0.4.0 has another schema.
+            cursor.execute("SELECT coalesce(to_regnamespace('pg_vouch')::text, 'vouch')")
+            cursor.execute("SELECT DISTINCT node FROM %s.admission" % cursor.fetchall()[0])
             return {lab.node_called(row[0]) for row in cursor.fetchall()}
     except psycopg2.Error:
         return set()

@@ -385,7 +385,7 @@ static enum vouch_error_code texts_fetch(struct setup_run *it)
 	VOUCH_OWNED_TEXT(encrypted) = NULL;
 	VOUCH_OWNED_TEXT(text) = NULL;
 
-	VOUCH_TRY(join_primary_ask(it, "SELECT vouch.invitation_files()",
+	VOUCH_TRY(join_primary_ask(it, "SELECT pg_vouch.invitation_files()",
 				   &encrypted));
 	text = join_token_decrypt(&it->token, encrypted);
 	if (text)

@@ -55,14 +55,6 @@ static enum vouch_error_code obstacle_refuse(struct setup_run *it,
 			"database=NAME, or execute: ALTER DATABASE \"%s\" "
 			"ALLOW_CONNECTIONS true",
 			name, name);
-	if (IS("schema"))
-		return setup_refuse(
-			it,
-			"the database %s has a schema vouch that vouch did not "
-			"create. Rename that schema, or choose another "
-			"database "
-			"for vouch's records with database=NAME",
-			name);
 	if (IS("slot-name"))
 		return setup_refuse(
 			it,
@@ -169,12 +161,12 @@ static enum vouch_error_code finding_name(struct setup_run *it,
 	else if (IS("logical-slot"))
 		logical_slot_name(it, name, value[0] != '\0');
 	else if (IS("shared-database") && setup_is_first(it))
-		impact_warns(&it->impact,
-			     "vouch adds the schema vouch beside your tables "
-			     "in database %s. Logical decoding plugins such as "
-			     "wal2json receive its rows, and pg_dump by an "
-			     "ordinary role needs --exclude-schema=vouch.",
-			     name);
+		impact_warns(
+			&it->impact,
+			"vouch adds the schema pg_vouch beside your tables "
+			"in database %s. Logical decoding plugins such as "
+			"wal2json receive its rows.",
+			name);
 	else if (IS("stderr"))
 		log_name(it);
 	return obstacle_refuse(it, topic, name, value);

@@ -66,7 +66,7 @@ TRIALS = [
                    "create database %s template template0 locale_provider icu icu_locale 'de-DE'" % ODD[2]),
           typed(*("drop database %s with (force)" % name for name in ODD))),
     Trial("drop-schema-vouch", "Somebody tidies up, and drops the schema `vouch` that nobody knows.",
-          harmless("drop schema vouch cascade")),
+          harmless("drop schema pg_vouch cascade")),
     Trial("truncate-all-tables", "A script for test data empties each table but the application's, vouch's among them.",
           in_turn(harmless("do $$declare t regclass; begin for t in select relid from pg_stat_user_tables where relname <> 'acked' "
                            "loop execute format('truncate %s restart identity', t); end loop; end$$"))),

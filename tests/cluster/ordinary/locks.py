@@ -98,7 +98,7 @@ TRIALS = [
           held(ALL_TABLES), sessions_end),
     Trial("forgotten-grant", "A transaction that changed the databases' grants and settings is left open.",
           held("grant connect on database postgres to lab", "alter database template1 set work_mem = '8MB'",
-               "grant select on all tables in schema vouch to lab"), sessions_end),
+               "grant select on all tables in schema pg_vouch to lab"), sessions_end),
     Trial("applications-take-all-connections", "A pool takes all connections it can get on all nodes; then the primary is lost.",
           applications_fill, then=("switchover",), drawn=False),
     Trial("superusers-take-all-connections", "A script of the superuser takes the reserved connections too, for a while.",

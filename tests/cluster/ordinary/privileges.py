@@ -55,7 +55,7 @@ TRIALS = [
           typed("do $$declare t regclass; begin for t in select relid from pg_stat_user_tables loop "
                 "execute format('alter table %s disable row level security', t); end loop; end$$", "drop policy own on acked")),
     Trial("all-tables-to-one-owner", "A loop gives each schema and table to a new owner, who is dropped after `REASSIGN OWNED`.",
-          in_turn(harmless("create role app_owner", "alter schema vouch owner to app_owner",
+          in_turn(harmless("create role app_owner", "alter schema pg_vouch owner to app_owner",
                            "do $$declare t regclass; begin for t in select relid from pg_stat_user_tables where relname <> 'acked' "
                            "loop execute format('alter table %s owner to app_owner', t); end loop; end$$")),
           typed("reassign owned by app_owner to postgres", "drop owned by app_owner", "drop role app_owner")),

@@ -9,7 +9,7 @@
 WITH c AS (
   SELECT j, j->'next'->>'listen_addresses' AS listen, j->'next'->>'ssl' ~* '^(on|t|y|1)' AS ssl,
     '%4$s' ~ 'require|verify' AS needs_ssl, substring(j->'next'->>'max_wal_senders', '^[0-9]{1,9}$')::int AS senders
-  FROM vouch.configuration() j),
+  FROM pg_vouch.configuration() j),
 members AS (
   SELECT split_part(e, '=', 1) AS node, a::inet AS ip, a ~ '^(127[.]|::1$)' AS is_loopback
   FROM string_to_table('%1$s', ' ') e, string_to_table(split_part(e, '=', 2), ',') a),

@@ -10,7 +10,7 @@
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/inventory/collectors.h"
-#include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/promotion/schema.h"
 #include "engines/postgresql/rejoin/rejoin.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
@@ -130,7 +130,6 @@ static const char *const statements[] = {
 	"SELECT pg_reload_conf()",
 	"SET synchronous_commit = local",
 	"SET lock_timeout = 0",
-	"ALTER DATABASE template1 RESET " VOUCH_PG_SPARE_NAME,
 };
 
 /* DROP OWNED revokes a role's privileges. It would drop its tables too, so
@@ -270,9 +269,10 @@ schema_drop(const struct vouch_config *config, PGconn *connection,
 		report(error->text);
 		return VOUCH_OK;
 	}
-	VOUCH_TRY(vouch__pg_ddl(connection,
-				"DROP SCHEMA IF EXISTS vouch CASCADE", deadline,
-				NULL, error));
+	VOUCH_TRY(vouch__pg_ddl(
+		connection,
+		"DROP SCHEMA IF EXISTS pg_vouch CASCADE;" VOUCH_PG_SPARE_REMOVE,
+		deadline, NULL, error));
 	return roles_drop(connection, deadline, report, error);
 }
 
@@ -326,14 +326,12 @@ vouch__pg_leave_database(const struct vouch_config *config,
  */
 static const char dependents_sql[] =
 	"WITH RECURSIVE " ROLES ","
-	" home AS (SELECT oid FROM pg_namespace WHERE nspname = 'vouch'),"
+	" home AS (SELECT oid FROM pg_namespace WHERE nspname = 'pg_vouch'),"
 	" own(class, id) AS (SELECT 'pg_namespace'::regclass::oid, oid FROM home"
 	"  UNION SELECT tableoid, oid FROM pg_class WHERE relnamespace IN"
 	"   (TABLE home) AND relname IN ('epoch', 'contract', 'admission')"
 	"  UNION SELECT tableoid, oid FROM pg_proc WHERE pronamespace IN"
-	"   (TABLE home) AND proname IN ('site_notice', 'invitation',"
-	"    'archive_record', 'wal_files', 'wal_read', 'commits', 'wal_end',"
-	"    'invitation_files', 'invitation_end', 'reload', 'configuration')),"
+	"   (TABLE home) AND proname IN " VOUCH_PG_FUNCTION_NAMES "),"
 	" edges AS (SELECT refclassid AS from_class, refobjid AS from_id, classid,"
 	"   objid, objsubid FROM pg_depend WHERE objid >= 16384"
 	"  UNION ALL SELECT classid, objid, refclassid, refobjid, refobjsubid"
@@ -361,7 +359,7 @@ static const char ties_sql[] =
 	" SELECT pg_describe_object(classid, objid, objsubid), CASE deptype"
 	"  WHEN 'o' THEN 'owned' ELSE 'granted' END, rolname FROM ties"
 	"  WHERE is_here AND (deptype = 'o' OR dbid <> 0 AND objid >= 16384"
-	"  AND (pg_identify_object(classid, objid, 0)).identity !~ '^vouch([.]|$)')"
+	"  AND (pg_identify_object(classid, objid, 0)).identity !~ '^(pg_)?vouch([.]|$)')"
 	" UNION SELECT datname::text, 'elsewhere', rolname FROM ties"
 	"  JOIN pg_database ON oid = dbid WHERE NOT is_here"
 	" UNION SELECT pg_get_userbyid(member)::text, 'member', rolname"

@@ -335,10 +335,11 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
-	static const char sql[] = "WITH gone AS (DELETE FROM vouch.epoch WHERE "
-				  "request_id = $1 RETURNING epoch)"
-				  " DELETE FROM vouch.contract WHERE epoch IN "
-				  "(SELECT epoch FROM gone)";
+	static const char sql[] =
+		"WITH gone AS (DELETE FROM pg_vouch.epoch WHERE "
+		"request_id = $1 RETURNING epoch)"
+		" DELETE FROM pg_vouch.contract WHERE epoch IN "
+		"(SELECT epoch FROM gone)";
 	VOUCH_LOCAL(struct vouch_config, hidden);
 	const char *const values[] = { epoch->request_id };
 	PGconn *connection;

@@ -20,8 +20,8 @@
  */
 static const char offer_sql[] =
 	"SELECT format($f$SET LOCAL synchronous_commit = local;"
-	" DROP ROUTINE IF EXISTS vouch.reload();"
-	" CREATE FUNCTION vouch.reload(OUT pending text, OUT errors text)"
+	" DROP ROUTINE IF EXISTS pg_vouch.reload();"
+	" CREATE FUNCTION pg_vouch.reload(OUT pending text, OUT errors text)"
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$"
 	"  SELECT pg_reload_conf(); SELECT count(*) FROM pg_file_settings;"
 	"  SELECT (SELECT string_agg(name, ', ' ORDER BY name) FROM pg_settings"
@@ -34,8 +34,8 @@ static const char offer_sql[] =
 	"    FROM pg_settings WHERE pending_restart AND name = lower(f.name))"
 	"   UNION ALL SELECT %s, line_number, NULL, error FROM pg_hba_file_rules"
 	"   WHERE error IS NOT NULL OR type IS NULL %s) e(file, line, what, error)$$;"
-	" REVOKE ALL ON FUNCTION vouch.reload() FROM PUBLIC;"
-	" GRANT EXECUTE ON FUNCTION vouch.reload() TO %I$f$,"
+	" REVOKE ALL ON FUNCTION pg_vouch.reload() FROM PUBLIC;"
+	" GRANT EXECUTE ON FUNCTION pg_vouch.reload() TO %I$f$,"
 	" CASE WHEN major < 16 THEN 'current_setting(''hba_file'')' ELSE 'file_name' END,"
 	" CASE WHEN major > 14 THEN 'UNION ALL SELECT ' || CASE WHEN major < 16"
 	"  THEN 'current_setting(''ident_file'')' ELSE 'file_name' END || ',"
@@ -45,7 +45,7 @@ static const char offer_sql[] =
 	" WHERE NOT pg_is_in_recovery() AND (" IS_USABLE("$1") " AND strpos("
 	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("reload") "), 'vouch[.]so') > 0)"
 	" IS NOT TRUE AND EXISTS"
-	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
+	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 static const char can_check_sql[] = "SELECT strpos(pg_get_functiondef("
 	VOUCH_PG_OWN_FUNCTION("configuration") "), 'logins') > 0 IS TRUE";
@@ -71,7 +71,7 @@ int vouch__pg_function_offer(const struct vouch_config *config,
 				     deadline, NULL, &error);
 	if (code != VOUCH_OK)
 		vouch__log(LOG_WARNING,
-			   "could not create a function in schema vouch: %s",
+			   "could not create a function in schema pg_vouch: %s",
 			   error.text);
 	return code == VOUCH_OK;
 }
@@ -106,12 +106,13 @@ enum vouch_error_code vouch__pg_member_reload(const struct vouch_config *config,
 	if (is_usable == VOUCH_NO)
 		return vouch__error_set(
 			error, VOUCH_E_NOT_FOUND,
-			"the function vouch.reload() is missing there. "
+			"the function pg_vouch.reload() is missing there. "
 			"To create it, run 'vouch reload' on the primary");
 	if (is_usable != VOUCH_YES)
 		return VOUCH_E_ENGINE;
-	VOUCH_TRY(vouch__pg_select(connection, "SELECT * FROM vouch.reload()",
-				   deadline, &result, error));
+	VOUCH_TRY(vouch__pg_select(connection,
+				   "SELECT * FROM pg_vouch.reload()", deadline,
+				   &result, error));
 	VOUCH_PRINT(reloaded->pending, "%s", PQgetvalue(result, 0, 0));
 	VOUCH_PRINT(reloaded->errors, "%s", PQgetvalue(result, 0, 1));
 	return VOUCH_OK;
@@ -165,7 +166,7 @@ enum vouch_error_code vouch__pg_lockout_check(const struct vouch_config *config,
 	if (vouch__pg_select_answer(remote, can_check_sql, deadline, error) !=
 	    VOUCH_YES)
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
-					"no current vouch.configuration()");
+					"no current pg_vouch.configuration()");
 	/* If this succeeds, it shows whether the agents have a password. */
 	(void)!vouch__pg_connect_local(config, deadline, &local, NULL,
 				       VOUCH_IGNORED);

@@ -255,8 +255,8 @@ static const char unlogged[] =
 /* A database that was adopted by hand has vouch's tables already. */
 #define MEMBER_SQL \
 	"REPLICATION; GRANT CONNECT ON DATABASE \"%s\" TO \"%s\";" \
-	"DO $$BEGIN GRANT USAGE ON SCHEMA vouch TO \"%s\";" \
-	" GRANT SELECT ON ALL TABLES IN SCHEMA vouch TO \"%s\";" \
+	"DO $$BEGIN GRANT USAGE ON SCHEMA pg_vouch TO \"%s\";" \
+	" GRANT SELECT ON ALL TABLES IN SCHEMA pg_vouch TO \"%s\";" \
 	" EXCEPTION WHEN invalid_schema_name THEN END$$"
 
 /*
@@ -268,22 +268,22 @@ static const char unlogged[] =
 #define DEFINER " SECURITY DEFINER SET search_path = pg_catalog, pg_temp"
 #define OFFER_SQL \
 	"VALID UNTIL '%1$s';" \
-	"DROP ROUTINE IF EXISTS vouch.invitation(), vouch.invitation_files()," \
-	" vouch.invitation_end();" \
-	"CREATE FUNCTION vouch.invitation() RETURNS text" \
+	"DROP ROUTINE IF EXISTS pg_vouch.invitation(), pg_vouch.invitation_files()," \
+	" pg_vouch.invitation_end();" \
+	"CREATE FUNCTION pg_vouch.invitation() RETURNS text" \
 	" LANGUAGE sql" DEFINER " RETURN CASE WHEN clock_timestamp() < '%1$s'" \
 	" THEN pg_read_file(%2$s) END;" \
-	"CREATE FUNCTION vouch.invitation_files() RETURNS text" \
+	"CREATE FUNCTION pg_vouch.invitation_files() RETURNS text" \
 	" LANGUAGE sql" DEFINER " RETURN CASE WHEN clock_timestamp() < '%1$s'" \
 	" THEN pg_read_file(%3$s) END;" \
-	"CREATE FUNCTION vouch.invitation_end() RETURNS void" \
+	"CREATE FUNCTION pg_vouch.invitation_end() RETURNS void" \
 	" LANGUAGE plpgsql" DEFINER " AS %4$s;" \
-	"REVOKE ALL ON FUNCTION vouch.invitation(), vouch.invitation_files()," \
-	" vouch.invitation_end() FROM PUBLIC;" \
-	"GRANT EXECUTE ON FUNCTION vouch.invitation() TO " VOUCH_PG_JOIN_ROLE ";" \
-	"GRANT EXECUTE ON FUNCTION vouch.invitation_files()," \
-	" vouch.invitation_end() TO \"%6$s\";" \
-	"GRANT USAGE ON SCHEMA vouch TO " VOUCH_PG_JOIN_ROLE ";" \
+	"REVOKE ALL ON FUNCTION pg_vouch.invitation(), pg_vouch.invitation_files()," \
+	" pg_vouch.invitation_end() FROM PUBLIC;" \
+	"GRANT EXECUTE ON FUNCTION pg_vouch.invitation() TO " VOUCH_PG_JOIN_ROLE ";" \
+	"GRANT EXECUTE ON FUNCTION pg_vouch.invitation_files()," \
+	" pg_vouch.invitation_end() TO \"%6$s\";" \
+	"GRANT USAGE ON SCHEMA pg_vouch TO " VOUCH_PG_JOIN_ROLE ";" \
 	"GRANT CONNECT ON DATABASE \"%5$s\" TO " VOUCH_PG_JOIN_ROLE
 
 /* SQL removes a file only through a program. The lock makes a second caller
@@ -300,8 +300,8 @@ static const char unlogged[] =
 	"  enable := format('%%sALTER EVENT TRIGGER %%I ENABLE %%s;', enable," \
 	"   one.evtname, CASE one.evtenabled WHEN 'A' THEN 'ALWAYS'" \
 	"   WHEN 'R' THEN 'REPLICA' END); END LOOP;" \
-	" DROP FUNCTION IF EXISTS vouch.invitation(), vouch.invitation_files()," \
-	"  vouch.invitation_end();" \
+	" DROP FUNCTION IF EXISTS pg_vouch.invitation(), pg_vouch.invitation_files()," \
+	"  pg_vouch.invitation_end();" \
 	" IF enable IS NOT NULL THEN EXECUTE enable; END IF;" \
 	" EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM %%L'," \
 	"  (SELECT '/bin/rm -f' || string_agg(' ''' ||" \
@@ -424,8 +424,8 @@ enum vouch_error_code vouch__pg_offer_end(const struct vouch_config *config,
 
 	if (code == VOUCH_OK)
 		code = vouch__pg_query(connection,
-				       "SET TRANSACTION READ WRITE; SELECT "
-				       "vouch.invitation_end()",
+				       "SET TRANSACTION READ WRITE; SELECT"
+				       " pg_vouch.invitation_end()",
 				       NULL, 0, deadline, &result, state,
 				       error);
 	return strcmp(state, "42883") == 0 ? VOUCH_OK /* no such function */
@@ -505,7 +505,7 @@ vouch__pg_offer_fetch(const struct vouch_member *member, const char *database,
 		values[0] = "disable";
 		connection = PQconnectdbParams(keys, values, 0);
 	}
-	return text_fetch(connection, "SELECT vouch.invitation()", deadline,
+	return text_fetch(connection, "SELECT pg_vouch.invitation()", deadline,
 			  text, error);
 }
 

@@ -9,7 +9,7 @@
 enum { CHUNK_BYTES = 1 << 20, CHUNK_MS = 20000 };
 
 /* clang-format off */
-#define FUNCTIONS "vouch.archive_record(), vouch.wal_files(), vouch.wal_read(text, int, int)"
+#define FUNCTIONS "pg_vouch.archive_record(), pg_vouch.wal_files(), pg_vouch.wal_read(text, int, int)"
 #define DEFINER " LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS "
 #define IS_USABLE(role) "has_function_privilege(" role "," \
 	VOUCH_PG_OWN_FUNCTION("archive_record") ", 'EXECUTE')"
@@ -19,18 +19,18 @@ enum { CHUNK_BYTES = 1 << 20, CHUNK_MS = 20000 };
 static const char create_sql[] =
 	"SELECT $f$SET LOCAL synchronous_commit = local;"
 	" DROP ROUTINE IF EXISTS " FUNCTIONS ";"
-	" CREATE FUNCTION vouch.archive_record() RETURNS text" DEFINER
+	" CREATE FUNCTION pg_vouch.archive_record() RETURNS text" DEFINER
 	" $$SELECT pg_read_file('" VOUCH_PG_BACKLOG "', 0, 4096, true)$$;"
-	" CREATE FUNCTION vouch.wal_files() RETURNS SETOF text" DEFINER
+	" CREATE FUNCTION pg_vouch.wal_files() RETURNS SETOF text" DEFINER
 	" $$SELECT DISTINCT left(f, 24) FROM pg_ls_dir('pg_wal') f"
 	"  WHERE f ~ '^[0-9A-F]{24}(" KEPT_SUFFIX ")?$'$$;"
-	" CREATE FUNCTION vouch.wal_read(text, int, int) RETURNS bytea" DEFINER
+	" CREATE FUNCTION pg_vouch.wal_read(text, int, int) RETURNS bytea" DEFINER
 	" $$SELECT coalesce(pg_read_binary_file('pg_wal/' || $1 || '" KEPT_SUFFIX "', $2, $3, true),"
 	"  pg_read_binary_file('pg_wal/' || $1, $2, $3)) WHERE $1 ~ '^[0-9A-F]{24}$'$$;"
 	" REVOKE ALL ON FUNCTION " FUNCTIONS " FROM PUBLIC;"
 	" GRANT EXECUTE ON FUNCTION " FUNCTIONS " TO $f$ || quote_ident($1::text)"
 	" WHERE " IS_USABLE("$1::name") " IS NOT TRUE AND EXISTS"
-	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
+	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 
 enum column { SYSTEM, WRITTEN, HAS_ARCHIVE, LAST_ARCHIVED, HAS_FUNCTIONS };
 static const char state_sql[] =
@@ -40,7 +40,7 @@ static const char state_sql[] =
 	IS_USABLE("current_user") " FROM pg_control_system(), pg_stat_get_archiver()";
 
 static const char list_sql[] =
-	"SELECT f FROM vouch.wal_files() f WHERE '0/0'::pg_lsn"
+	"SELECT f FROM pg_vouch.wal_files() f WHERE '0/0'::pg_lsn"
 	" + ('x' || substr(f, 9, 8))::bit(32)::bigint * 4294967296.0"
 	" + (('x' || right(f, 8))::bit(32)::bigint + 1)"
 	" * pg_size_bytes(current_setting('wal_segment_size'))"
@@ -110,8 +110,9 @@ int vouch__archive_peer_open(const struct archiving *it,
 		vouch__pg_value_answer(state, 0, HAS_FUNCTIONS) == VOUCH_YES;
 	if (peer->has_functions) {
 		if (vouch__pg_select(peer->connection,
-				     "SELECT vouch.archive_record()", deadline,
-				     &record, VOUCH_IGNORED) != VOUCH_OK ||
+				     "SELECT pg_vouch.archive_record()",
+				     deadline, &record,
+				     VOUCH_IGNORED) != VOUCH_OK ||
 		    PQntuples(record) != 1)
 			return 0;
 		if (vouch__backlog_parse(PQgetvalue(record, 0, 0),
@@ -150,7 +151,7 @@ static enum vouch_error_code chunk_fetch(const struct archiving *it,
 
 	VOUCH_TRY(VOUCH_BUILD(
 		sql, error,
-		"SELECT encode(vouch.wal_read('%s'::text, %u, %d), 'hex')",
+		"SELECT encode( pg_vouch.wal_read('%s'::text, %u, %d), 'hex')",
 		file->name, offset, CHUNK_BYTES));
 	VOUCH_TRY(vouch__pg_select(
 		peer->connection, sql,

@@ -42,8 +42,8 @@
  */
 static const char offer_sql[] =
 	"SELECT $f$SET LOCAL synchronous_commit = local;"
-	" DROP ROUTINE IF EXISTS vouch.configuration();"
-	" CREATE FUNCTION vouch.configuration() RETURNS json"
+	" DROP ROUTINE IF EXISTS pg_vouch.configuration();"
+	" CREATE FUNCTION pg_vouch.configuration() RETURNS json"
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$"
 	" SELECT count(*) FROM pg_file_settings;"
 	" WITH s AS (SELECT * FROM (SELECT lower(name) AS name, setting, unit, vartype,"
@@ -78,12 +78,12 @@ static const char offer_sql[] =
 	", 'line ' || line_number || coalesce(' of ' || (to_json(r)->>'file_name'), '')])"
 	"  FROM pg_hba_file_rules r WHERE (user_name <@"
 	"   ARRAY[session_user::text, '" VOUCH_PG_JOIN_ROLE "']) IS NOT TRUE))$$;"
-	" REVOKE ALL ON FUNCTION vouch.configuration() FROM PUBLIC;"
-	" GRANT EXECUTE ON FUNCTION vouch.configuration() TO $f$ || quote_ident($1::text)"
+	" REVOKE ALL ON FUNCTION pg_vouch.configuration() FROM PUBLIC;"
+	" GRANT EXECUTE ON FUNCTION pg_vouch.configuration() TO $f$ || quote_ident($1::text)"
 	" WHERE NOT pg_is_in_recovery() AND (" IS_USABLE("$1") " AND strpos("
 	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), 'logins') > 0)"
 	" IS NOT TRUE AND EXISTS"
-	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
+	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 
 /* These describe one node, or its part in the replication. */
@@ -122,7 +122,7 @@ static struct json_object *configuration_ask(const struct vouch_config *config,
 		is_usable = vouch__pg_select_answer(connection, usable_sql,
 						    deadline, &error);
 	if (is_usable == VOUCH_YES &&
-	    vouch__pg_select(connection, "SELECT vouch.configuration()",
+	    vouch__pg_select(connection, "SELECT pg_vouch.configuration()",
 			     deadline, &result, &error) == VOUCH_OK)
 		json = json_tokener_parse(PQgetvalue(result, 0, 0));
 	drift->lacks_function = is_usable == VOUCH_NO;
@@ -130,7 +130,7 @@ static struct json_object *configuration_ask(const struct vouch_config *config,
 		(void)vouch__error_set(
 			&drift->unread, VOUCH_E_ENGINE, "%s",
 			drift->lacks_function
-				? "the function vouch.configuration() is "
+				? "the function pg_vouch.configuration() is "
 				  "missing"
 				: error.text);
 	return json;

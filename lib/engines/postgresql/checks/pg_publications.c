@@ -8,17 +8,18 @@
 enum { SCHEMAS_SINCE = 150000 };
 
 /* clang-format off */
+#define HOME "(SELECT oid FROM pg_namespace WHERE nspname = 'pg_vouch')"
 /*
- * `has_schema` is true if the publication p lists the schema vouch. `targets`
+ * `has_schema` is true if the publication p lists vouch's schema. `targets`
  * can replace ALL TABLES. From PostgreSQL 19 on, the tables that are listed for
  * ALL TABLES are its exceptions, and no fix is offered that would lose them.
  */
 #define QUESTION(has_schema, targets) \
 	"WITH schemas AS (SELECT oid, nspname FROM pg_namespace WHERE nspname !~" \
-	"  '^(pg_|information_schema$|vouch$|vouch_until_)')" \
+	"  '^(pg_|information_schema$|vouch_until_)' AND oid NOT IN " HOME ")" \
 	" SELECT string_agg(pubname, ', ') OVER (), CASE" \
 	" WHEN " has_schema " THEN" \
-	"  format('ALTER PUBLICATION %I DROP TABLES IN SCHEMA vouch;', pubname)" \
+	"  format('ALTER PUBLICATION %I DROP TABLES IN SCHEMA pg_vouch;', pubname)" \
 	" WHEN NOT puballtables THEN format('ALTER PUBLICATION %I DROP TABLE %s;'," \
 	"  pubname, array_to_string(own, ', '))" \
 	" WHEN listed = 0 AND NOT to_jsonb(p) @> '{\"puballsequences\": true}' THEN" \
@@ -33,7 +34,7 @@ enum { SCHEMAS_SINCE = 150000 };
 	"   THEN ', publish_generated_columns = stored' END) END" \
 	" FROM pg_publication p, LATERAL (SELECT count(*) AS listed," \
 	"  array_agg(prrelid::regclass)" \
-	"   FILTER (WHERE relnamespace = to_regnamespace('vouch')) AS own" \
+	"   FILTER (WHERE relnamespace IN " HOME ") AS own" \
 	"  FROM pg_publication_rel JOIN pg_class c ON c.oid = prrelid" \
 	"  WHERE prpubid = p.oid) r" \
 	" WHERE CASE WHEN puballtables THEN own[3] IS NULL" \
@@ -41,7 +42,7 @@ enum { SCHEMAS_SINCE = 150000 };
 
 static const char with_schemas[] = QUESTION(
 	"EXISTS (SELECT FROM pg_publication_namespace WHERE pnpubid = p.oid"
-	" AND pnnspid = to_regnamespace('vouch'))",
+	" AND pnnspid IN " HOME ")",
 	"SELECT ' FOR TABLES IN SCHEMA ' ||"
 	" string_agg(quote_ident(nspname), ', ' ORDER BY nspname) FROM schemas");
 static const char with_tables[] = QUESTION(

@@ -174,6 +174,8 @@ enum vouch_answer vouch__pg_value_answer(const PGresult *result, int row,
 /* Between the two, which may be nested, connections are kept. */
 void vouch__pg_questions_begin(void);
 void vouch__pg_questions_end(void);
+/* Closes the unused connections to that host, and to the local server. */
+void vouch__pg_kept_close(const char *host);
 
 /* As vouch__pg_connect_local() and vouch__pg_connect_member() do it, or one
  * that was kept. */
@@ -232,9 +234,20 @@ vouch__pg_run_once(const struct vouch_config *config, const char *sql,
  * the rule, and explains which statement needs which of these functions.
  */
 
-/* Succeeds if vouch.epoch, vouch.contract and vouch.admission are the tables
- * that vouch created. The owner of the database can create views with these
- * names whenever the schema is absent. */
+/*
+ * Release 0.4.0 has the schema pg_vouch under the name vouch. While the records
+ * are there, vouch__pg_query() substitutes that name. It finds the name after
+ * SCHEMA, after "nspname =", and between a space and a period.
+ */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_is_former(PGconn *connection, struct vouch_deadline deadline,
+		    int *is_former, struct vouch_error *error);
+/* Makes that substitution. */
+void vouch__pg_former_names(char *sql);
+
+/* Succeeds if pg_vouch.epoch, pg_vouch.contract and pg_vouch.admission are the
+ * tables that vouch created. The owner of the database can create views with
+ * these names whenever the schema is absent. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_tables_check(PGconn *connection, struct vouch_deadline deadline,
 		       struct vouch_error *error);
@@ -244,7 +257,7 @@ vouch__pg_tables_check(PGconn *connection, struct vouch_deadline deadline,
 #define VOUCH_PG_OWN_FUNCTION(name)                                            \
 	"(SELECT p.oid FROM pg_proc p, pg_namespace n, pg_roles r"             \
 	" WHERE n.oid = p.pronamespace AND r.oid = p.proowner"                 \
-	" AND n.nspname = 'vouch' AND n.nspowner = 10 AND r.rolsuper"          \
+	" AND n.nspname = 'pg_vouch' AND n.nspowner = 10 AND r.rolsuper"       \
 	" AND p.pronargs = 0 AND p.proname = '" name "')"
 
 /*
@@ -273,8 +286,8 @@ vouch__pg_ddl(PGconn *connection, const char *sql,
  * vouch that only the bootstrap superuser (10) can have created. A role that
  * may create schemas must not be able to forge the records of authority. */
 #define VOUCH_PG_IS_OWN_TABLE                                                  \
-	"n.oid = c.relnamespace AND n.nspname = 'vouch' AND n.nspowner = 10 "   \
-	"AND c.relowner = 10 AND c.relkind = 'r' AND c.relpersistence = 'p'"
+	"n.oid = c.relnamespace AND n.nspname = 'pg_vouch' AND n.nspowner = 10 "   \
+	"AND c.relowner = 10 AND c.relkind IN ('r', 'p') AND c.relpersistence = 'p'"
 /* clang-format on */
 
 /*
@@ -328,7 +341,7 @@ enum { VOUCH_PG_HOLDER_NAMES_SIZE = 4 * 100 + 1 };
 	" ('walwrite', 'walsync', 'walinitwrite', 'walinitsync')"              \
 	" AND state_change < clock_timestamp() - interval '" age "'"
 
-/* Creates vouch.commits() if this is a primary that lacks it. */
+/* Creates pg_vouch.commits() if this is a primary that lacks it. */
 void vouch__pg_commits_offer(const struct vouch_config *config,
 			     PGconn *connection,
 			     struct vouch_deadline deadline);

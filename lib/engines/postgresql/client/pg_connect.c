@@ -35,7 +35,7 @@
 #define MEMBER " -c synchronous_commit=local"
 #define NO_TRIGGERS " -c event_triggers=off"
 
-enum { PAIRS_MAX = 24 };
+enum { SLOW_LOGIN_MS = 300, HOST_PAIR = 0, PAIRS_MAX = 24 };
 
 struct pairs {
 	const char *keys[PAIRS_MAX];
@@ -122,7 +122,7 @@ static enum vouch_error_code own_login_wait(const struct vouch_config *config,
 }
 
 static enum vouch_error_code
-connect_poll(PGconn *connection, const struct vouch_config *own, uint64_t began,
+connect_poll(PGconn *connection, const struct pairs *pairs, uint64_t began,
 	     const struct vouch_pg_patience *patience,
 	     struct vouch_pg_refusal *refusal, struct vouch_error *error)
 {
@@ -131,8 +131,17 @@ connect_poll(PGconn *connection, const struct vouch_config *own, uint64_t began,
 	for (;;) {
 		enum vouch_error_code code;
 
-		if (own && wants == PGRES_POLLING_READING)
-			VOUCH_TRY(own_login_wait(own, connection, began,
+		/* The login may wait for DROP DATABASE, which in turn waits for
+		 * this process's other sessions. */
+		if (wants == PGRES_POLLING_READING &&
+		    vouch__pg_socket_wait(
+			    connection, POLLIN,
+			    vouch__deadline_within(patience->answered,
+						   SLOW_LOGIN_MS),
+			    VOUCH_IGNORED) != VOUCH_OK)
+			vouch__pg_kept_close(pairs->values[HOST_PAIR]);
+		if (pairs->own && wants == PGRES_POLLING_READING)
+			VOUCH_TRY(own_login_wait(pairs->own, connection, began,
 						 patience->answered, refusal,
 						 error));
 		code = vouch__pg_socket_wait(
@@ -174,7 +183,7 @@ static enum vouch_error_code connect_to(const struct pairs *pairs,
 	code = PQstatus(*connection) == CONNECTION_BAD
 		       ? vouch__pg_failure_read(*connection, refusal->state,
 						error)
-		       : connect_poll(*connection, pairs->own, began, patience,
+		       : connect_poll(*connection, pairs, began, patience,
 				      refusal, error);
 	if (code == VOUCH_OK && PQsetnonblocking(*connection, 1) != 0)
 		code = vouch__pg_failure_read(*connection, refusal->state,

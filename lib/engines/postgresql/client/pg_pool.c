@@ -184,6 +184,23 @@ void vouch__pg_asked(const struct vouch_config *config,
 		PQfinish(connection);
 }
 
+void vouch__pg_kept_close(const char *host)
+{
+	if (!pool)
+		return;
+	(void)pthread_mutex_lock(&pool->lock);
+	parents_forget();
+	for (size_t i = 0; i < KEPT_MAX; i++) {
+		const struct place *place = &pool->places[i];
+
+		if (!place->is_local && strcmp(place->host, host) != 0)
+			continue;
+		vouch__pg_close(&pool->connections[i]);
+		pool->connections[i] = NULL;
+	}
+	(void)pthread_mutex_unlock(&pool->lock);
+}
+
 void vouch__pg_loan_end(const struct vouch_pg_loan *loan)
 {
 	if (*loan->connection)

@@ -244,6 +244,71 @@ sender_query(PGconn *connection, const char *sql, const char *const *parameters,
 			       sqlstate, error);
 }
 
+static const char *const before_schema[] = { "SCHEMA ", "SCHEMA IF EXISTS ",
+					     "nspname = '" };
+
+/* Returns the first "pg_vouch" in the statement that names the schema. */
+static char *schema_find(const char *sql)
+{
+	for (char *at = strstr(sql, "pg_vouch"); at;
+	     at = strstr(at + 1, "pg_vouch")) {
+		if (at > sql && at[-1] == ' ' && at[strlen("pg_vouch")] == '.')
+			return at;
+		VOUCH_EACH (word, before_schema, VOUCH_COUNT(before_schema))
+			if ((size_t)(at - sql) >= strlen(*word) &&
+			    vouch__starts_with(at - strlen(*word), *word))
+				return at;
+	}
+	return NULL;
+}
+
+void vouch__pg_former_names(char *sql)
+{
+	for (char *at; (at = schema_find(sql));)
+		memmove(at, at + strlen("pg_"), strlen(at + strlen("pg_")) + 1);
+}
+
+/* A restored schema vouch has no spare copy with this system identifier, and no
+ * admission of this data directory. Once the records have moved, the spare copy
+ * in template0 outranks both (P6-S1). */
+enum vouch_error_code vouch__pg_is_former(PGconn *connection,
+					  struct vouch_deadline deadline,
+					  int *is_former,
+					  struct vouch_error *error)
+{
+	/* clang-format off */
+	static const char *const questions[] = {
+		"SELECT CASE WHEN to_regnamespace('pg_vouch') IS NOT NULL THEN false END",
+		"SELECT CASE WHEN bool_or(datname = 'template0') THEN false"
+		" WHEN bool_or(split_part(one, ' ', 3) ="
+		"  (SELECT system_identifier::text FROM pg_control_system())) THEN true"
+		" WHEN NOT EXISTS (SELECT FROM pg_class c JOIN pg_namespace n"
+		"  ON n.oid = relnamespace WHERE nspname = 'vouch' AND nspowner = 10"
+		"  AND relname = 'admission' AND relowner = 10 AND relkind = 'r'"
+		"  AND has_schema_privilege(n.oid, 'USAGE')"
+		"  AND has_table_privilege(c.oid, 'SELECT')) THEN false END"
+		" FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase,"
+		" unnest(setconfig) one WHERE setrole = 0"
+		" AND datname IN ('template0', 'template1') AND one LIKE 'vouch.records=%'",
+		"SELECT EXISTS (SELECT FROM vouch.admission"
+		" WHERE strpos(current_setting('cluster_name'), incarnation) > 0)",
+	};
+	/* clang-format on */
+	enum vouch_answer answer = VOUCH_UNKNOWN;
+
+	*is_former = 0;
+	for (size_t i = 0;
+	     i < VOUCH_COUNT(questions) && answer == VOUCH_UNKNOWN; i++) {
+		VOUCH_PG_RESULT(result);
+
+		VOUCH_TRY(vouch__pg_select(connection, questions[i], deadline,
+					   &result, error));
+		answer = vouch__pg_value_answer(result, 0, 0);
+	}
+	*is_former = answer == VOUCH_YES;
+	return VOUCH_OK;
+}
+
 enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 				      const char *const *parameters, int count,
 				      struct vouch_deadline deadline,
@@ -251,8 +316,9 @@ enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 				      char sqlstate[VOUCH_PG_STATE_SIZE],
 				      struct vouch_error *error)
 {
+	VOUCH_OWNED_TEXT(former) = NULL;
 	enum vouch_error_code code;
-	int sent;
+	int sent, is_former = 0;
 
 	*result = NULL;
 	if (sqlstate != NULL)
@@ -261,6 +327,15 @@ enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 	    vouch__starts_with(PQoptions(connection), VOUCH_PG_IN_SENDER))
 		return sender_query(connection, sql, parameters, count,
 				    deadline, result, sqlstate, error);
+	if (schema_find(sql))
+		VOUCH_TRY(vouch__pg_is_former(connection, deadline, &is_former,
+					      error));
+	if (is_former) {
+		sql = former = strdup(sql);
+		if (!former)
+			return VOUCH_NO_MEMORY(error);
+		vouch__pg_former_names(former);
+	}
 	sent = parameters == NULL
 		       ? PQsendQuery(connection, sql)
 		       : PQsendQueryParams(connection, sql, count, NULL,
@@ -520,7 +595,7 @@ enum vouch_error_code vouch__pg_tables_check(PGconn *connection,
 	if (vouch__pg_value_answer(result, 0, 0) != VOUCH_YES)
 		return vouch__error_set(
 			error, VOUCH_E_ENGINE,
-			"the schema vouch in database %s does "
+			"the schema pg_vouch in database %s does "
 			"not have the tables that vouch created",
 			PQdb(connection));
 	return VOUCH_OK;

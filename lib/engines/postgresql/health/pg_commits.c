@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * This file queries what a primary's commits wait for. Only a superuser sees
- * that, so the other members call the function vouch.commits().
+ * that, so the other members call the function pg_vouch.commits().
  */
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/client/client.h"
@@ -23,14 +23,14 @@
 
 static const char offer_sql[] =
 	"SELECT $f$SET LOCAL synchronous_commit = local;"
-	" DROP ROUTINE IF EXISTS vouch.commits();"
-	" CREATE FUNCTION vouch.commits(OUT flushed text, OUT acknowledged text,"
+	" DROP ROUTINE IF EXISTS pg_vouch.commits();"
+	" CREATE FUNCTION pg_vouch.commits(OUT flushed text, OUT acknowledged text,"
 	"  OUT waits_for_wal boolean) LANGUAGE sql SECURITY DEFINER"
 	" SET search_path = pg_catalog, pg_temp AS $$" COMMITS "$$;"
-	" REVOKE ALL ON FUNCTION vouch.commits() FROM PUBLIC;"
-	" GRANT EXECUTE ON FUNCTION vouch.commits() TO $f$ || quote_ident($1::text)"
+	" REVOKE ALL ON FUNCTION pg_vouch.commits() FROM PUBLIC;"
+	" GRANT EXECUTE ON FUNCTION pg_vouch.commits() TO $f$ || quote_ident($1::text)"
 	" WHERE NOT pg_is_in_recovery() AND " IS_USABLE("$1") " IS NOT TRUE AND EXISTS"
-	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
+	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 
 /* The application_name of a standby's session, before the node's name. */
@@ -61,7 +61,7 @@ static int function_call(const struct vouch_config *config,
 				    VOUCH_IGNORED) == VOUCH_OK &&
 	       vouch__pg_select_answer(connection, usable_sql, deadline,
 				       VOUCH_IGNORED) == VOUCH_YES &&
-	       vouch__pg_select(connection, "SELECT * FROM vouch.commits()",
+	       vouch__pg_select(connection, "SELECT * FROM pg_vouch.commits()",
 				deadline, result, VOUCH_IGNORED) == VOUCH_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/health/health.h"
 #include "engines/postgresql/module/module.h"
+#include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/server/process.h"
 #include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
@@ -361,16 +362,22 @@ static void admissions_read(const char *list, struct vouch_local *local)
 
 /* Reads the newest epoch, whether its contract and its primary's admission
  * are recorded with it, and who else is admitted. */
+/* clang-format off */
+#define EPOCH_SQL(epoch, contract, admission) \
+	"SELECT e.epoch, e.timeline, e.holder," \
+	" EXISTS (SELECT FROM " contract " c" \
+	"  WHERE c.epoch = e.epoch AND c.phase = 'in-force')" \
+	" AND (SELECT a.incarnation = e.incarnation FROM " admission " a" \
+	"  WHERE a.node = e.holder ORDER BY a.serial DESC LIMIT 1)," \
+	" (SELECT string_agg(a.node || '=' || a.incarnation || ',', '') FROM" \
+	"  (SELECT DISTINCT ON (node) node, incarnation FROM " admission " t" \
+	"   ORDER BY node, serial DESC) a), e.incarnation" \
+	" FROM " epoch " e ORDER BY e.epoch DESC LIMIT 1"
 static const char epoch_sql[] =
-	"SELECT e.epoch, e.timeline, e.holder,"
-	" EXISTS (SELECT FROM vouch.contract c"
-	"  WHERE c.epoch = e.epoch AND c.phase = 'in-force')"
-	" AND (SELECT a.incarnation = e.incarnation FROM vouch.admission a"
-	"  WHERE a.node = e.holder ORDER BY a.serial DESC LIMIT 1),"
-	" (SELECT string_agg(a.node || '=' || a.incarnation || ',', '') FROM"
-	"  (SELECT DISTINCT ON (node) node, incarnation FROM vouch.admission"
-	"   ORDER BY node, serial DESC) a), e.incarnation"
-	" FROM vouch.epoch e ORDER BY e.epoch DESC LIMIT 1";
+	EPOCH_SQL("pg_vouch.epoch", "pg_vouch.contract", "pg_vouch.admission");
+static const char spare_sql[] =
+	EPOCH_SQL(VOUCH_PG_SPARE_EPOCH, VOUCH_PG_SPARE_CONTRACT, VOUCH_PG_SPARE_ADMISSION);
+/* clang-format on */
 
 /* Only a server that does not answer in time is an error. */
 static enum vouch_error_code epoch_read(PGconn *connection,
@@ -380,9 +387,9 @@ static enum vouch_error_code epoch_read(PGconn *connection,
 {
 	char state[VOUCH_PG_STATE_SIZE];
 	VOUCH_PG_RESULT(result);
-	enum vouch_error_code code =
-		vouch__pg_query(connection, epoch_sql, NULL, 0, deadline,
-				&result, state, error);
+	enum vouch_error_code code = vouch__pg_query(
+		connection, local->lacks_database ? spare_sql : epoch_sql, NULL,
+		0, deadline, &result, state, error);
 
 	if (code != VOUCH_OK && state[0] == '\0')
 		return code;
@@ -410,7 +417,7 @@ static enum vouch_error_code epoch_read(PGconn *connection,
 
 enum { OWN_TABLE_COUNT = 3 };
 
-/* Checks the records in the database of this connection. */
+/* A restore may have dropped the database. The spare copy then suffices. */
 static enum vouch_error_code
 records_query(const struct vouch_config *config, PGconn *connection,
 	      const PGresult *answer, struct vouch_deadline deadline,
@@ -421,9 +428,8 @@ records_query(const struct vouch_config *config, PGconn *connection,
 	(void)vouch__pg_value_u32(answer, 0, OWN_TABLES, &tables);
 	local->lacks_database = strcmp(PQdb(connection), config->database) != 0;
 	if (local->lacks_database)
-		VOUCH_COPY(local->damage, "the database is missing or does "
-					  "not allow connections");
-	else if (tables != OWN_TABLE_COUNT)
+		return epoch_read(connection, deadline, local, error);
+	if (tables != OWN_TABLE_COUNT)
 		VOUCH_COPY(local->damage, "tables are missing");
 	else
 		VOUCH_TRY(epoch_read(connection, deadline, local, error));

@@ -124,7 +124,7 @@ vouch__pg_promotions_observe(const struct vouch_config *config,
 		" CASE WHEN pg_is_in_recovery()"
 		" THEN current_setting('recovery_min_apply_delay') = '0'"
 		" AND NOT pg_is_wal_replay_paused() ELSE true END"
-		" FROM vouch.epoch e, to_json(e) j"
+		" FROM pg_vouch.epoch e, to_json(e) j"
 		" ORDER BY epoch DESC LIMIT 33",
 		deadline, &result, error));
 	for (int row = 0; row < PQntuples(result) && *count < room; row++)
@@ -264,8 +264,8 @@ enum vouch_error_code vouch__pg_epoch_observe(const struct vouch_config *config,
 					      struct vouch_epoch *epoch,
 					      struct vouch_error *error)
 {
-	static const char sql[] = "SELECT epoch, holder, incarnation FROM "
-				  "vouch.epoch ORDER BY epoch DESC LIMIT 1";
+	static const char sql[] = "SELECT epoch, holder, incarnation FROM"
+				  " pg_vouch.epoch ORDER BY epoch DESC LIMIT 1";
 
 	if (epoch_query(config, member, sql, deadline, epoch, error) !=
 	    VOUCH_OK)

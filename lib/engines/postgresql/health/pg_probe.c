@@ -187,7 +187,7 @@ static enum vouch_error_code epoch_ask(const struct vouch_member *member,
 	VOUCH_PG_RESULT(result);
 
 	if (vouch__pg_select(connection,
-			     "SELECT epoch, timeline FROM vouch.epoch "
+			     "SELECT epoch, timeline FROM pg_vouch.epoch "
 			     "ORDER BY epoch DESC LIMIT 1",
 			     deadline, &result, error) != VOUCH_OK)
 		return vouch__error_prefix(error, "%s", member->name);

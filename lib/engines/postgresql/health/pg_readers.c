@@ -1,30 +1,40 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/readers.h"
+#include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/replication/replay.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/settings.h"
 
 /* clang-format off */
-static const char receiver_sql[] =
-	"SELECT sender_host, sender_port, conninfo !~ '" VOUCH_PG_RELAYED "' AND"
-	" (SELECT k > 0 AND $1 = ANY (members) FROM vouch.contract"
-	"  WHERE phase = 'in-force' ORDER BY serial DESC LIMIT 1),"
-	" conninfo ~ '" VOUCH_PG_RELAYED "'"
-	" FROM pg_stat_get_wal_receiver() WHERE status = 'streaming'";
+#define RECEIVER(contract) \
+	"SELECT sender_host, sender_port, conninfo !~ '" VOUCH_PG_RELAYED "' AND" \
+	" (SELECT k > 0 AND $1 = ANY (members) FROM " contract " c" \
+	"  WHERE phase = 'in-force' ORDER BY serial DESC LIMIT 1)," \
+	" conninfo ~ '" VOUCH_PG_RELAYED "'" \
+	" FROM pg_stat_get_wal_receiver() WHERE status = 'streaming'"
 
 static const char received_sql[] =
 	"SELECT floor(extract(epoch FROM max(modification)))" VOUCH_PG_FROM_LAST_SEGMENT;
 
 /* The first epoch is an adoption. Another standby may replay a new epoch before
  * this one has connected. */
-static const char role_sql[] =
-	"SELECT pg_is_in_recovery(), epoch,"
-	" epoch > 1 AND abs(extract(epoch FROM now() - at)) < 15 OR EXISTS (SELECT"
-	VOUCH_PG_HOLDERS(VOUCH_PG_CLAIM_OBJECT) " AND " VOUCH_PG_HOLDER_IS_SUPERUSER
-	"), (SELECT pg_last_wal_receive_lsn() - '0/0' FROM pg_stat_wal_receiver)"
-	" FROM vouch.epoch ORDER BY epoch DESC LIMIT 1";
+#define ROLE(epoch) \
+	"SELECT pg_is_in_recovery(), epoch," \
+	" epoch > 1 AND abs(extract(epoch FROM now() - at)) < 15 OR EXISTS (SELECT" \
+	VOUCH_PG_HOLDERS(VOUCH_PG_CLAIM_OBJECT) " AND " VOUCH_PG_HOLDER_IS_SUPERUSER \
+	"), (SELECT pg_last_wal_receive_lsn() - '0/0' FROM pg_stat_wal_receiver)" \
+	" FROM " epoch " ORDER BY epoch DESC LIMIT 1"
+#define SPARE_EPOCH VOUCH_PG_SPARE_EPOCH " e, (SELECT coalesce((" VOUCH_PG_SPARE \
+	"->'origin'->>'at')::timestamptz, 'epoch')) o(at)"
 /* clang-format on */
+
+/* The database may be missing during a restore. */
+static int has_tables(PGconn *connection, struct vouch_deadline deadline)
+{
+	return vouch__pg_tables_check(connection, deadline, VOUCH_IGNORED) ==
+	       VOUCH_OK;
+}
 
 static uint64_t received_ask(PGconn *connection, struct vouch_deadline deadline)
 {
@@ -48,9 +58,12 @@ void vouch__pg_receiver_observe(const struct vouch_config *config,
 
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL, &error) !=
 		    VOUCH_OK ||
-	    vouch__pg_tables_check(connection, deadline, &error) != VOUCH_OK ||
-	    vouch__pg_query(connection, receiver_sql, VOUCH_LIST(config->node),
-			    1, deadline, &result, NULL, &error) != VOUCH_OK)
+	    vouch__pg_query(connection,
+			    has_tables(connection, deadline)
+				    ? RECEIVER("pg_vouch.contract")
+				    : RECEIVER(VOUCH_PG_SPARE_CONTRACT),
+			    VOUCH_LIST(config->node), 1, deadline, &result,
+			    NULL, &error) != VOUCH_OK)
 		return;
 	if (vouch__pg_value_answer(result, 0, 3) != VOUCH_NO)
 		receiver->received_s = received_ask(connection, deadline);
@@ -88,10 +101,11 @@ enum vouch_error_code vouch__pg_probe_role(const struct vouch_config *config,
 	    code != VOUCH_E_PERMISSION)
 		return code;
 	if (code == VOUCH_OK)
-		code = vouch__pg_tables_check(connection, deadline, error);
-	if (code == VOUCH_OK)
-		code = vouch__pg_select(connection, role_sql, deadline, &result,
-					error);
+		code = vouch__pg_select(connection,
+					has_tables(connection, deadline)
+						? ROLE("pg_vouch.epoch")
+						: ROLE(SPARE_EPOCH),
+					deadline, &result, error);
 	if (code == VOUCH_E_TIMEOUT)
 		return code;
 	probe->condition = VOUCH_PRESENT;

@@ -9,7 +9,7 @@
  */
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/health/health.h"
-#include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/promotion/schema.h"
 #include "engines/postgresql/replication/replication.h"
 
 enum { WAIT_MS = 5000, PAUSE_MS = 50 };
@@ -152,6 +152,17 @@ static enum vouch_error_code same_server_check(const struct admission *admission
 	return VOUCH_OK;
 }
 
+static enum vouch_error_code tables_open(const struct admission *admission,
+					 struct vouch_error *error)
+{
+	int is_new;
+
+	VOUCH_TRY(vouch__pg_write_begin(admission->connection,
+					admission->deadline, error));
+	return vouch__pg_tables_open(admission->config, admission->connection,
+				     admission->deadline, &is_new, error);
+}
+
 /* Its newest row already says so: nothing to add. */
 static enum vouch_error_code is_admitted(const struct admission *admission,
 					 const char *incarnation, int *is,
@@ -160,14 +171,16 @@ static enum vouch_error_code is_admitted(const struct admission *admission,
 	const char *values[] = { admission->stream->name };
 	VOUCH_PG_RESULT(result);
 
+	VOUCH_TRY(tables_open(admission, error));
 	VOUCH_TRY(vouch__pg_query(
 		admission->connection,
-		"SELECT incarnation FROM vouch.admission WHERE node = $1"
+		"SELECT incarnation FROM pg_vouch.admission WHERE node = $1"
 		" ORDER BY serial DESC LIMIT 1",
 		values, 1, admission->deadline, &result, NULL, error));
 	*is = PQntuples(result) == 1 &&
 	      strcmp(PQgetvalue(result, 0, 0), incarnation) == 0;
-	return VOUCH_OK;
+	return vouch__pg_command(admission->connection, "ROLLBACK",
+				 admission->deadline, error);
 }
 
 static enum vouch_error_code row_write(const struct admission *admission,
@@ -177,20 +190,21 @@ static enum vouch_error_code row_write(const struct admission *admission,
 	const char *values[] = { admission->stream->name, incarnation,
 				 admission->barrier_text };
 
-	VOUCH_TRY(vouch__pg_commands(
-		admission->connection,
-		VOUCH_LIST("BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE",
-			   "SET LOCAL synchronous_commit = local"),
-		admission->deadline, error));
+	VOUCH_TRY(tables_open(admission, error));
+	/* The spare copy must not miss a contract that commits meanwhile. */
+	VOUCH_TRY(vouch__pg_command(admission->connection,
+				    "LOCK pg_vouch.contract IN SHARE MODE",
+				    admission->deadline, error));
 	VOUCH_TRY(vouch__pg_execute(
 		admission->connection,
-		"INSERT INTO vouch.admission"
+		"INSERT INTO pg_vouch.admission"
 		" (node, incarnation, epoch, barrier)"
-		" VALUES ($1, $2, (SELECT max(epoch) FROM vouch.epoch),"
+		" VALUES ($1, $2, (SELECT max(epoch) FROM pg_vouch.epoch),"
 		" $3::pg_lsn)",
 		values, 3, admission->deadline, error));
-	VOUCH_TRY(vouch__pg_spare_write(admission->connection,
-					admission->deadline, error));
+	VOUCH_TRY(vouch__pg_tables_close(admission->config,
+					 admission->connection,
+					 admission->deadline, error));
 	return vouch__pg_command(admission->connection, "COMMIT",
 				 admission->deadline, error);
 }
@@ -242,7 +256,9 @@ enum vouch_error_code vouch__pg_admit(const struct vouch_config *config,
 					stream->name);
 	VOUCH_TRY(vouch__pg_connect_local(config, admission.deadline,
 					  &admission.connection, NULL, error));
-	code = vouch__pg_tables_check(admission.connection, admission.deadline, error);
+	code = vouch__pg_schema_place(config, admission.connection,
+				      admission.member, admission.deadline,
+				      error);
 	if (code == VOUCH_OK)
 		code = admit(&admission, incarnation, error);
 	PQfinish(admission.connection);

@@ -10,7 +10,7 @@
  * not: a commit that locks it waits once more, for all that comes before it.
  */
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/promotion/schema.h"
 #include "engines/postgresql/server/settings.h"
 
 /* The condition is looked at with the lock held, so that no epoch begins
@@ -22,7 +22,6 @@ static const char *const steps[] = {
 	"SET LOCAL lock_timeout = 0",
 	/* A session whose command has timed out must not stay in the queue. */
 	"SET LOCAL client_connection_check_interval = 200",
-	"LOCK TABLE vouch.epoch IN SHARE ROW EXCLUSIVE MODE",
 };
 
 struct statement {
@@ -31,14 +30,15 @@ struct statement {
 };
 
 static const struct statement row_write_sql = {
-	"INSERT INTO vouch.contract (epoch, phase, pinned, method, k, members)"
+	"INSERT INTO pg_vouch.contract (epoch, phase, pinned, method, k, "
+	"members)"
 	" SELECT $1::bigint, $2, $6::boolean, $3, $4::int, $5::text[]"
-	" WHERE (SELECT max(epoch) FROM vouch.epoch) = $1::bigint",
+	" WHERE (SELECT max(epoch) FROM pg_vouch.epoch) = $1::bigint",
 	6
 };
 static const struct statement row_lock_sql = {
-	"SELECT 1 FROM vouch.contract WHERE epoch = $1::bigint"
-	" AND (SELECT max(epoch) FROM vouch.epoch) = $1::bigint"
+	"SELECT 1 FROM pg_vouch.contract WHERE epoch = $1::bigint"
+	" AND (SELECT max(epoch) FROM pg_vouch.epoch) = $1::bigint"
 	" ORDER BY serial DESC LIMIT 1 FOR UPDATE",
 	1
 };
@@ -46,18 +46,25 @@ static const struct statement row_lock_sql = {
 static const char waits[] = "SET LOCAL synchronous_commit = on";
 static const char waits_not[] = "SET LOCAL synchronous_commit = local";
 
-static enum vouch_error_code row_touch(PGconn *connection, const char *how,
+static enum vouch_error_code row_touch(const struct vouch_config *config,
+				       PGconn *connection, const char *how,
 				       const struct statement *statement,
 				       const char *const *values,
 				       struct vouch_deadline deadline,
 				       struct vouch_error *error)
 {
 	VOUCH_PG_RESULT(result);
+	int is_new;
 
-	VOUCH_TRY(vouch__pg_tables_check(connection, deadline, error));
 	VOUCH_EACH (step, steps, VOUCH_COUNT(steps))
 		VOUCH_TRY(vouch__pg_command(connection, *step ? *step : how,
 					    deadline, error));
+	VOUCH_TRY(vouch__pg_tables_open(config, connection, deadline, &is_new,
+					error));
+	VOUCH_TRY(vouch__pg_command(
+		connection,
+		"LOCK TABLE pg_vouch.epoch IN SHARE ROW EXCLUSIVE MODE",
+		deadline, error));
 	VOUCH_TRY(vouch__pg_query(connection, statement->sql, values,
 				  statement->count, deadline, &result, NULL,
 				  error));
@@ -66,7 +73,7 @@ static enum vouch_error_code row_touch(PGconn *connection, const char *how,
 					"epoch %s is no longer the newest "
 					"epoch",
 					values[0]);
-	return VOUCH_OK;
+	return vouch__pg_tables_close(config, connection, deadline, error);
 }
 
 static enum vouch_error_code acknowledged_commit(PGconn *connection,
@@ -111,7 +118,7 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
 					  error));
 	VOUCH_TRY(row_touch(
-		connection, pinned ? waits : waits_not, &row_write_sql,
+		config, connection, pinned ? waits : waits_not, &row_write_sql,
 		VOUCH_LIST(number,
 			   phase == VOUCH_PHASE_ANNOUNCED ? "announced"
 							  : "in-force",
@@ -119,7 +126,6 @@ static enum vouch_error_code row_write(const struct vouch_config *config,
 							       : "ANY",
 			   k, members, pinned ? "t" : "f"),
 		deadline, error));
-	VOUCH_TRY(vouch__pg_spare_write(connection, deadline, error));
 	return acknowledged_commit(connection, deadline, error);
 }
 
@@ -144,8 +150,8 @@ enum vouch_error_code vouch__pg_contract_await(const struct vouch_config *config
 	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
 					  error));
 	VOUCH_PRINT(number, "%llu", (unsigned long long)epoch);
-	VOUCH_TRY(row_touch(connection, waits, &row_lock_sql, values, deadline,
-			    error));
+	VOUCH_TRY(row_touch(config, connection, waits, &row_lock_sql, values,
+			    deadline, error));
 	return acknowledged_commit(connection, deadline, error);
 }
 

@@ -4,13 +4,7 @@
  * in one transaction. The commit is local: nobody could acknowledge it
  * before standbys follow the new primary, and whoever has the row has all
  * WAL before it.
- *
- * The schema is in a database of the users, who may restore an old dump over
- * it, drop it or lock it. A changed schema is renamed, which waits for no lock
- * on its tables. The records then begin with this epoch.
  */
-#include <time.h>
-
 #include "common/json.h"
 #include "common/log_line.h"
 #include "engines/postgresql/admin/reload.h"
@@ -18,76 +12,11 @@
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/module/module.h"
-#include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/promotion/schema.h"
 #include "engines/postgresql/server/restart.h"
 #include "engines/postgresql/server/settings.h"
 
 enum { DELETE_EVERY = 32, DELETE_MS = 1000 };
-
-/* Each is one statement; these stand in every transaction. */
-static const char *const begin[] = {
-	"BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE",
-	"SET LOCAL synchronous_commit = local",
-	"SET LOCAL search_path = pg_catalog",
-	NULL,
-};
-
-/* Owned by the bootstrap superuser, whatever superuser is connected. */
-static const char schema[] =
-	"SELECT set_config('role', (SELECT rolname::text FROM pg_roles"
-	" WHERE oid = 10), true);"
-	"CREATE SCHEMA vouch;"
-	"REVOKE ALL ON SCHEMA vouch FROM PUBLIC;"
-	"CREATE TABLE vouch.epoch (epoch bigint PRIMARY KEY CHECK (epoch > 0),"
-	" holder text NOT NULL, incarnation text NOT NULL,"
-	" timeline bigint NOT NULL, start_lsn pg_lsn NOT NULL,"
-	" request_id text NOT NULL,"
-	" at timestamptz NOT NULL DEFAULT clock_timestamp());"
-	"CREATE TABLE vouch.contract (serial bigint GENERATED ALWAYS AS "
-	"IDENTITY"
-	" PRIMARY KEY, epoch bigint NOT NULL, phase text NOT NULL"
-	" CHECK (phase IN ('announced', 'in-force')), pinned boolean,"
-	" method text NOT NULL CHECK (method IN ('ANY', 'FIRST')),"
-	" k int NOT NULL CHECK (k >= 0), members text[] NOT NULL);"
-	"CREATE TABLE vouch.admission (serial bigint GENERATED ALWAYS AS "
-	"IDENTITY"
-	" PRIMARY KEY, node text NOT NULL, incarnation text NOT NULL,"
-	" epoch bigint NOT NULL, barrier pg_lsn NOT NULL,"
-	" at timestamptz NOT NULL DEFAULT clock_timestamp());"
-	"REVOKE ALL ON vouch.epoch, vouch.contract, vouch.admission FROM "
-	"PUBLIC;"
-	"RESET ROLE";
-
-/* Reading is granted to the role that probes, each time: it may be new. */
-static enum vouch_error_code grants_run(const struct vouch_config *config,
-					PGconn *connection,
-					struct vouch_deadline deadline,
-					struct vouch_error *error)
-{
-	VOUCH_OWNED_TEXT(role) = PQescapeIdentifier(
-		connection, config->repl_user, strlen(config->repl_user));
-	VOUCH_OWNED_TEXT(database) = PQescapeIdentifier(
-		connection, config->database, strlen(config->database));
-	char sql[3][512];
-
-	if (role == NULL || database == NULL)
-		return vouch__error_set(error, VOUCH_E_CONFIG,
-					"the name of the replication role is "
-					"invalid");
-	VOUCH_TRY(VOUCH_BUILD(sql[0], error,
-			      "GRANT CONNECT ON DATABASE %s TO %s", database,
-			      role));
-	VOUCH_TRY(VOUCH_BUILD(sql[1], error,
-			      "GRANT USAGE ON SCHEMA vouch TO %s", role));
-	VOUCH_TRY(VOUCH_BUILD(sql[2], error,
-			      "GRANT SELECT ON vouch.epoch, "
-			      "vouch.contract, vouch.admission TO %s",
-			      role));
-	VOUCH_EACH (grant, sql, VOUCH_COUNT(sql))
-		VOUCH_TRY(vouch__pg_ddl(connection, *grant, deadline, NULL,
-					error));
-	return VOUCH_OK;
-}
 
 /* The replication role skips login triggers (pg_connect.c). */
 static enum vouch_error_code triggers_pass(const struct vouch_config *config,
@@ -119,9 +48,10 @@ static void others_let_in(const struct vouch_config *config, PGconn *connection,
 
 	if (!to_records && !have_triggers)
 		return;
-	code = vouch__pg_commands(connection, begin, deadline, &error);
+	code = vouch__pg_write_begin(connection, deadline, &error);
 	if (code == VOUCH_OK && to_records)
-		code = grants_run(config, connection, deadline, &error);
+		code = vouch__pg_tables_grant(config, connection, deadline,
+					      &error);
 	if (code == VOUCH_OK && have_triggers)
 		code = triggers_pass(config, connection, deadline, &error);
 	if (code == VOUCH_OK)
@@ -151,13 +81,13 @@ static enum vouch_error_code schema_check(PGconn *connection,
 	enum vouch_error_code code = vouch__pg_select(
 		connection,
 		"SELECT (SELECT count(*) FROM pg_namespace"
-		" WHERE nspname = 'vouch'),"
+		" WHERE nspname = 'pg_vouch'),"
 		" (SELECT count(*) FROM pg_class c, pg_namespace n"
 		" WHERE " VOUCH_PG_IS_OWN_TABLE
 		" AND c.relname IN ('epoch', 'contract', 'admission')),"
 		" (SELECT substring(obj_description(oid, 'pg_namespace')"
 		" FROM '^format ([0-9]{1,9})') FROM pg_namespace"
-		" WHERE nspname = 'vouch')",
+		" WHERE nspname = 'pg_vouch')",
 		deadline, &result, error);
 
 	*is = SCHEMA_OTHER;
@@ -170,61 +100,35 @@ static enum vouch_error_code schema_check(PGconn *connection,
 	if (code == VOUCH_OK && vouch__pg_value_u64(result, 0, 2, &format) &&
 	    format > VOUCH_RECORD_FORMAT)
 		code = vouch__error_set(error, VOUCH_E_MALFORMED,
-					"the schema vouch was created by a "
+					"the schema pg_vouch was created by a "
 					"newer release; " VOUCH_FORMAT_UPGRADE);
 	return code;
 }
 
-/* Users may still want what they restored. */
-static enum vouch_error_code schema_put_aside(PGconn *connection,
-					      struct vouch_deadline deadline,
-					      struct vouch_error *error)
-{
-	struct timespec now;
-	struct tm parts;
-	char name[48], sql[96];
-	size_t length;
-
-	(void)clock_gettime(CLOCK_REALTIME, &now);
-	length = strftime(name, sizeof(name), "vouch_until_%Y%m%d_%H%M%S",
-			  gmtime_r(&now.tv_sec, &parts));
-	/* Twice in a second, too. */
-	(void)snprintf(name + length, sizeof(name) - length, "_%03d",
-		       (int)(now.tv_nsec / 1000000));
-	VOUCH_PG_JOIN(sql, "ALTER SCHEMA vouch RENAME TO ", name);
-	if (vouch__pg_ddl(connection, sql, deadline, NULL, error) != VOUCH_OK)
-		return vouch__error_prefix(error, "could not rename the schema "
-						  "vouch");
-	vouch__log(LOG_WARNING,
-		   "P6-S1: the schema vouch in database %s was modified "
-		   "outside vouch. vouch renamed it to %s, and creates a new "
-		   "schema. You can drop the renamed schema",
-		   PQdb(connection), name);
-	return VOUCH_OK;
-}
-
-/* *is_new: the tables are empty, and nobody may read them yet. */
-static enum vouch_error_code schema_ensure(PGconn *connection,
-					   enum vouch_epoch_why why,
-					   struct vouch_deadline deadline,
-					   int *is_new,
-					   struct vouch_error *error)
+/* *is_new: nobody may read the tables yet. After damage, the records begin with
+ * this epoch. */
+static enum vouch_error_code
+schema_ensure(const struct vouch_config *config, PGconn *connection,
+	      enum vouch_epoch_why why, struct vouch_deadline deadline,
+	      int *is_new, struct vouch_error *error)
 {
 	enum schema is;
-	enum vouch_error_code code =
-		schema_check(connection, deadline, &is, error);
 
-	*is_new = is != SCHEMA_OURS || why == VOUCH_EPOCH_AGAIN;
-	if (code != VOUCH_OK || !*is_new)
-		return code;
+	VOUCH_TRY(schema_check(connection, deadline, &is, error));
 	if (why == VOUCH_EPOCH_ADOPTED && is == SCHEMA_OTHER)
 		return vouch__error_set(error, VOUCH_E_CONFLICT,
-					"a schema \"vouch\" already exists, "
+					"a schema \"pg_vouch\" already exists, "
 					"and vouch did not create it. Rename "
 					"or drop the schema");
-	if (is != SCHEMA_NONE)
-		VOUCH_TRY(schema_put_aside(connection, deadline, error));
-	return vouch__pg_ddl(connection, schema, deadline, NULL, error);
+	if (is == SCHEMA_OURS && why != VOUCH_EPOCH_AGAIN)
+		return vouch__pg_tables_open(config, connection, deadline,
+					     is_new, error);
+	if (is == SCHEMA_NONE && why == VOUCH_EPOCH_PROMOTED &&
+	    vouch__pg_tables_open(config, connection, deadline, is_new,
+				  VOUCH_IGNORED) == VOUCH_OK)
+		return VOUCH_OK;
+	*is_new = 1;
+	return vouch__pg_tables_replace(connection, deadline, error);
 }
 
 /* *same: exactly this epoch was written before, by this request. */
@@ -240,13 +144,13 @@ static enum vouch_error_code precedence_check(PGconn *connection,
 	*same = 0;
 	VOUCH_TRY(vouch__pg_query(
 		connection,
-		"SELECT EXISTS (SELECT FROM vouch.epoch WHERE epoch >= "
+		"SELECT EXISTS (SELECT FROM pg_vouch.epoch WHERE epoch >= "
 		"$1::bigint),"
-		" EXISTS (SELECT FROM vouch.epoch WHERE epoch = $1::bigint"
+		" EXISTS (SELECT FROM pg_vouch.epoch WHERE epoch = $1::bigint"
 		" AND holder = $2 AND incarnation = $3"
 		" AND timeline = $4::bigint AND start_lsn = $5::pg_lsn"
 		" AND request_id = $6)"
-		" AND NOT EXISTS (SELECT FROM vouch.epoch"
+		" AND NOT EXISTS (SELECT FROM pg_vouch.epoch"
 		" WHERE epoch > $1::bigint)",
 		values, 6, deadline, &result, NULL, error));
 	newer = vouch__pg_value_answer(result, 0, 0);
@@ -309,18 +213,18 @@ static enum vouch_error_code epoch_insert(PGconn *connection, FILE *script,
 		return VOUCH_OK;
 	VOUCH_TRY(row_insert(
 		connection, script,
-		"INSERT INTO vouch.epoch"
+		"INSERT INTO pg_vouch.epoch"
 		" (epoch, holder, incarnation, timeline, start_lsn, request_id)"
 		" VALUES ($1::bigint, $2, $3, $4::bigint, $5::pg_lsn, $6)",
 		values, 6, deadline, error));
 	VOUCH_TRY(row_insert(connection, script,
-			     "INSERT INTO vouch.contract"
+			     "INSERT INTO pg_vouch.contract"
 			     " (epoch, phase, pinned, method, k, members)"
 			     " VALUES ($1::bigint, 'in-force', $2::boolean, $3,"
 			     " $4::int, $5::text[])",
 			     contract, 5, deadline, error));
 	return row_insert(connection, script,
-			  "INSERT INTO vouch.admission"
+			  "INSERT INTO pg_vouch.admission"
 			  " (epoch, node, incarnation, barrier)"
 			  " VALUES ($1::bigint, $2, $3, pg_current_wal_lsn())",
 			  values, 3, deadline, error);
@@ -347,75 +251,21 @@ rows_write(const struct vouch_config *config, PGconn *connection,
 	   enum vouch_epoch_why why, struct vouch_deadline deadline,
 	   int *is_new, struct vouch_error *error)
 {
-	VOUCH_TRY(vouch__pg_commands(connection, begin, deadline, error));
+	VOUCH_TRY(vouch__pg_write_begin(connection, deadline, error));
 	VOUCH_TRY(xid_assign(connection, deadline, error));
-	VOUCH_TRY(schema_ensure(connection, why, deadline, is_new, error));
+	VOUCH_TRY(schema_ensure(config, connection, why, deadline, is_new,
+				error));
 	VOUCH_TRY(vouch__pg_command(connection,
-				    "LOCK TABLE vouch.epoch IN SHARE ROW "
+				    "LOCK TABLE pg_vouch.epoch IN SHARE ROW "
 				    "EXCLUSIVE MODE",
 				    deadline, error));
 	VOUCH_TRY(epoch_insert(connection, NULL, epoch, members, deadline,
 			       error));
-	VOUCH_TRY(vouch__pg_spare_write(connection, deadline, error));
 	if (why == VOUCH_EPOCH_ADOPTED)
-		VOUCH_TRY(grants_run(config, connection, deadline, error));
+		VOUCH_TRY(vouch__pg_tables_grant(config, connection, deadline,
+						 error));
+	VOUCH_TRY(vouch__pg_tables_close(config, connection, deadline, error));
 	return vouch__pg_command(connection, "COMMIT", deadline, error);
-}
-
-/* Not in a transaction: the database of the records, which users dropped or
- * closed. */
-static enum vouch_error_code database_ensure(const struct vouch_config *config,
-					     PGconn *connection,
-					     struct vouch_deadline deadline,
-					     struct vouch_error *error)
-{
-	VOUCH_OWNED_TEXT(name) = PQescapeIdentifier(
-		connection, config->database, strlen(config->database));
-	const char *const values[] = { config->database };
-	char sql[256];
-	VOUCH_PG_RESULT(result);
-	int is_there;
-
-	if (name == NULL)
-		return VOUCH_E_MEMORY;
-	VOUCH_TRY(vouch__pg_query(connection,
-				  "SELECT EXISTS (SELECT FROM pg_database "
-				  "WHERE datname = $1)",
-				  values, 1, deadline, &result, NULL, error));
-	is_there = vouch__pg_value_answer(result, 0, 0) != VOUCH_NO;
-	VOUCH_TRY(VOUCH_BUILD(
-		sql, error,
-		is_there ? "ALTER DATABASE %s ALLOW_CONNECTIONS true"
-			 : "CREATE DATABASE %s TEMPLATE template0",
-		name));
-	vouch__log(LOG_WARNING,
-		   "P6-S1: database %s, which contains vouch's tables, "
-		   "%s. vouch executes: %s",
-		   config->database,
-		   is_there ? "does not allow connections" : "does not exist",
-		   sql);
-	VOUCH_TRY(vouch__pg_command(
-		connection, "SET synchronous_commit = local", deadline, error));
-	return vouch__pg_command(connection, sql, deadline, error);
-}
-
-static enum vouch_error_code reach(const struct vouch_config *config,
-				   struct vouch_deadline deadline,
-				   PGconn **connection,
-				   struct vouch_error *error)
-{
-	enum vouch_error_code code;
-
-	VOUCH_TRY(
-		vouch__pg_ask_local(config, deadline, connection, NULL, error));
-	if (strcmp(PQdb(*connection), config->database) == 0)
-		return VOUCH_OK;
-	code = database_ensure(config, *connection, deadline, error);
-	PQfinish(*connection);
-	*connection = NULL;
-	VOUCH_TRY(code);
-	return vouch__pg_connect_local(config, deadline, connection, NULL,
-				       error);
 }
 
 /* Returns true if the epoch's rows are complete, so that only privileges can be
@@ -430,20 +280,40 @@ static int stands_whole(PGconn *connection, const struct vouch_epoch *epoch,
 
 	VOUCH_PRINT(number, "%llu", (unsigned long long)epoch->epoch);
 	VOUCH_PRINT(timeline, "%u", epoch->timeline);
-	if (vouch__pg_tables_check(connection, deadline, VOUCH_IGNORED) !=
-		    VOUCH_OK ||
-	    vouch__pg_query(connection,
-			    "SELECT (SELECT epoch = $1::bigint AND holder = $2"
-			    "  AND incarnation = $3 AND timeline = $4::bigint"
-			    "  FROM vouch.epoch ORDER BY epoch DESC LIMIT 1)"
-			    " AND EXISTS (SELECT FROM vouch.contract"
-			    "  WHERE epoch = $1::bigint AND phase = 'in-force')"
-			    " AND (SELECT incarnation = $3 FROM vouch.admission"
-			    "  WHERE node = $2 ORDER BY serial DESC LIMIT 1)",
-			    values, 4, deadline, &result, NULL,
-			    VOUCH_IGNORED) != VOUCH_OK)
+	if (vouch__pg_query(
+		    connection,
+		    "SELECT (SELECT epoch = $1::bigint AND holder = $2"
+		    "  AND incarnation = $3 AND timeline = $4::bigint"
+		    "  FROM pg_vouch.epoch ORDER BY epoch DESC LIMIT 1)"
+		    " AND EXISTS (SELECT FROM pg_vouch.contract"
+		    "  WHERE epoch = $1::bigint AND phase = 'in-force')"
+		    " AND (SELECT incarnation = $3 FROM pg_vouch.admission"
+		    "  WHERE node = $2 ORDER BY serial DESC LIMIT 1)",
+		    values, 4, deadline, &result, NULL,
+		    VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	return vouch__pg_value_answer(result, 0, 0) == VOUCH_YES;
+}
+
+/* Returns true if the spare copy has made the epoch's rows complete, or if they
+ * were. */
+static int is_restored(const struct vouch_config *config, PGconn *connection,
+		       const struct vouch_epoch *epoch,
+		       struct vouch_deadline deadline, int *is_new)
+{
+	struct vouch_error error = { 0 };
+	const int is_whole =
+		vouch__pg_write_begin(connection, deadline, &error) ==
+			VOUCH_OK &&
+		vouch__pg_tables_open(config, connection, deadline, is_new,
+				      &error) == VOUCH_OK &&
+		stands_whole(connection, epoch, deadline) &&
+		vouch__pg_tables_close(config, connection, deadline, &error) ==
+			VOUCH_OK;
+
+	return vouch__pg_command(connection, is_whole ? "COMMIT" : "ROLLBACK",
+				 deadline, &error) == VOUCH_OK &&
+	       is_whole;
 }
 
 /* Returns true if the tables exist but accept no row, or have a later epoch
@@ -472,16 +342,17 @@ static void old_rows_delete(PGconn *connection, struct vouch_deadline deadline)
 	static const char *const list[] = {
 		"BEGIN",
 		"SET LOCAL synchronous_commit = local",
-		"WITH old AS (SELECT epoch FROM vouch.epoch"
+		"WITH old AS (SELECT epoch FROM pg_vouch.epoch"
 		"  ORDER BY epoch DESC OFFSET 64 LIMIT 1),"
-		" e AS (DELETE FROM vouch.epoch WHERE epoch <= (TABLE old)),"
-		" c AS (DELETE FROM vouch.contract WHERE epoch <= (TABLE old))"
-		" DELETE FROM vouch.admission WHERE epoch <= (TABLE old)"
+		" e AS (DELETE FROM pg_vouch.epoch WHERE epoch <= (TABLE old)),"
+		" c AS (DELETE FROM pg_vouch.contract WHERE epoch <= (TABLE "
+		"old))"
+		" DELETE FROM pg_vouch.admission WHERE epoch <= (TABLE old)"
 		" AND serial NOT IN"
-		" (SELECT max(serial) FROM vouch.admission GROUP BY node)",
+		" (SELECT max(serial) FROM pg_vouch.admission GROUP BY node)",
 		"COMMIT",
 		"VACUUM (SKIP_LOCKED, TRUNCATE false)"
-		" vouch.epoch, vouch.contract, vouch.admission",
+		" pg_vouch.epoch, pg_vouch.contract, pg_vouch.admission",
 		NULL,
 	};
 	struct vouch_error error = { 0 };
@@ -489,9 +360,10 @@ static void old_rows_delete(PGconn *connection, struct vouch_deadline deadline)
 	deadline = vouch__deadline_within(deadline, DELETE_MS);
 	if (vouch__pg_tables_check(connection, deadline, &error) != VOUCH_OK ||
 	    vouch__pg_commands(connection, list, deadline, &error) != VOUCH_OK)
-		vouch__log(LOG_WARNING,
-			   "could not delete old rows in the schema vouch: %s",
-			   error.text);
+		vouch__log(
+			LOG_WARNING,
+			"could not delete old rows in the schema pg_vouch: %s",
+			error.text);
 }
 
 /*
@@ -509,8 +381,10 @@ single_user_write(const struct vouch_config *config, PGconn *connection,
 	char *text = NULL;
 	FILE *script;
 	size_t size;
+	int is_former;
 
 	VOUCH_TRY(vouch__pg_command(connection, "ROLLBACK", deadline, error));
+	VOUCH_TRY(vouch__pg_is_former(connection, deadline, &is_former, error));
 	VOUCH_TRY(vouch__pg_tables_check(connection, deadline, error));
 	script = open_memstream(&text, &size);
 	if (!script)
@@ -522,13 +396,15 @@ single_user_write(const struct vouch_config *config, PGconn *connection,
 		    deadline, VOUCH_IGNORED) == VOUCH_YES)
 		fprintf(script,
 			"SELECT set_config('" VOUCH_PG_SPARE_NAME
-			"', (%s), true); ALTER DATABASE template1 "
+			"', (%s), true); ALTER DATABASE %s "
 			"SET " VOUCH_PG_SPARE_NAME " FROM CURRENT",
-			vouch__pg_spare_sql);
+			vouch__pg_spare_sql, VOUCH_PG_SPARE_HOME(is_former));
 	sql = vouch__stream_finish(script, &text);
 	VOUCH_TRY(code);
 	if (!sql)
 		return VOUCH_NO_MEMORY(error);
+	if (is_former)
+		vouch__pg_former_names(sql);
 	vouch__log(LOG_WARNING,
 		   "P6-F3: PostgreSQL assigns no more transaction IDs, so "
 		   "vouch records the promotion in single-user mode. For the "
@@ -616,15 +492,13 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 	members = vouch__pg_array(names, epoch->member_count);
 	if (members == NULL)
 		return VOUCH_NO_MEMORY(error);
-	VOUCH_TRY(reach(config, deadline, &connection, error));
-	if (why == VOUCH_EPOCH_AGAIN &&
-	    stands_whole(connection, epoch, deadline)) {
-		others_let_in(config, connection, 1, deadline);
-		catalogs_grant(config, connection, deadline);
-		return VOUCH_OK;
-	}
-	code = rows_write(config, connection, epoch, members, why, deadline,
-			  &is_new, error);
+	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
+				      error));
+	code = why == VOUCH_EPOCH_AGAIN && is_restored(config, connection,
+						       epoch, deadline, &is_new)
+		       ? VOUCH_OK
+		       : rows_write(config, connection, epoch, members, why,
+				    deadline, &is_new, error);
 	if (code == VOUCH_E_LIMIT && why == VOUCH_EPOCH_PROMOTED)
 		return single_user_write(config, connection, epoch, members,
 					 deadline, error);
@@ -635,11 +509,16 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 				  VOUCH_EPOCH_AGAIN, deadline, &is_new, error);
 	}
 	VOUCH_TRY(code);
-	others_let_in(config, connection, is_new, deadline);
+	if (vouch__pg_is_substitute(config, connection))
+		return VOUCH_OK;
+	others_let_in(config, connection, is_new || why == VOUCH_EPOCH_AGAIN,
+		      deadline);
 	if (why == VOUCH_EPOCH_PROMOTED && epoch->timeline % DELETE_EVERY == 0)
 		old_rows_delete(connection, deadline);
 	catalogs_grant(config, connection, deadline);
-	vouch__pg_loss_facts_record(config, connection, epoch, why, deadline);
+	if (is_new || why != VOUCH_EPOCH_AGAIN)
+		vouch__pg_loss_facts_record(config, connection, epoch, why,
+					    deadline);
 	return VOUCH_OK;
 }
 
@@ -647,15 +526,29 @@ void vouch__pg_rights_renew(const struct vouch_config *config,
 			    struct vouch_deadline deadline)
 {
 	VOUCH_PG_POOLED(connection, config, NULL);
+	VOUCH_PG_RESULT(lacking);
+	struct vouch_error error = { 0 };
 
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
-				VOUCH_IGNORED) != VOUCH_OK)
+				VOUCH_IGNORED) != VOUCH_OK ||
+	    vouch__pg_is_substitute(config, connection))
 		return;
+	if (vouch__pg_query(connection,
+			    "SELECT FROM pg_namespace WHERE nspname = "
+			    "'pg_vouch' AND nspowner = 10"
+			    " AND NOT has_schema_privilege($1, oid, 'USAGE')",
+			    VOUCH_LIST(config->repl_user), 1, deadline,
+			    &lacking, NULL, VOUCH_IGNORED) == VOUCH_OK &&
+	    PQntuples(lacking) > 0)
+		others_let_in(config, connection, 1, deadline);
 	catalogs_grant(config, connection, deadline);
 	vouch__pg_commits_offer(config, connection, deadline);
-	/* An earlier release's vouch.reload() does not know the module. */
+	/* An earlier release's pg_vouch.reload() does not know the module. */
 	if (config->loads_module)
 		(void)vouch__pg_reload_offer(config, connection, deadline);
 	else
 		vouch__pg_drift_offer(config, connection, deadline);
+	if (vouch__pg_schema_place(config, connection, NULL, deadline,
+				   &error) != VOUCH_OK)
+		vouch__log(LOG_WARNING, "%s", error.text);
 }

@@ -27,10 +27,12 @@ static enum vouch_error_code update_begin(PGconn *connection,
 {
 	static const char has_columns[] =
 		"SELECT EXISTS (SELECT FROM pg_attribute WHERE attname ="
-		" 'emptied_unlogged' AND attrelid = 'vouch.epoch'::regclass)";
+		" 'emptied_unlogged' AND attrelid = ' "
+		"pg_vouch.epoch'::regclass)";
 	static const char columns_add[] =
 		"SET LOCAL client_min_messages = warning;"
-		" ALTER TABLE vouch.epoch ADD IF NOT EXISTS server_module text,"
+		" ALTER TABLE pg_vouch.epoch ADD IF NOT EXISTS server_module "
+		"text,"
 		" ADD guarded boolean, ADD asynchronous_commits boolean,"
 		" ADD emptied_unlogged boolean";
 
@@ -60,7 +62,7 @@ static enum vouch_error_code facts_write(PGconn *connection, uint64_t epoch,
 	VOUCH_TRY(update_begin(connection, deadline, error));
 	VOUCH_TRY(VOUCH_BUILD(
 		sql, error,
-		"UPDATE vouch.epoch SET server_module = nullif('%s', ''),"
+		"UPDATE pg_vouch.epoch SET server_module = nullif('%s', ''),"
 		" guarded = current_setting('" VOUCH_PG_GUARD "', true)"
 		" IS NOT NULL, emptied_unlogged = %s WHERE epoch = %" PRIu64,
 		state->status == VOUCH_MODULE_OFF      ? ""
@@ -71,7 +73,7 @@ static enum vouch_error_code facts_write(PGconn *connection, uint64_t epoch,
 	if (state->status == VOUCH_MODULE_ACTIVE)
 		vouch__append(sql, sizeof(sql), ";",
 			      "SET vouch.epoch = '%" PRIu64 "';"
-			      "UPDATE vouch.epoch SET asynchronous_commits ="
+			      "UPDATE pg_vouch.epoch SET asynchronous_commits ="
 			      " (current_setting('vouch.state')::json"
 			      "->>'has_asynchronous_commits')::boolean"
 			      " WHERE epoch = %" PRIu64,
@@ -126,7 +128,7 @@ static enum vouch_error_code emptied_write(const struct vouch_config *config,
 				      error));
 	VOUCH_TRY(update_begin(connection, deadline, error));
 	VOUCH_TRY(VOUCH_BUILD(sql, error,
-			      "UPDATE vouch.epoch SET emptied_unlogged = %s"
+			      "UPDATE pg_vouch.epoch SET emptied_unlogged = %s"
 			      " WHERE epoch = %" PRIu64 "; COMMIT",
 			      sql_of(emptied), epoch));
 	return vouch__pg_command(connection, sql, deadline, error);

@@ -10,7 +10,7 @@
 #include "common/json.h"
 #include "common/log_line.h"
 #include "engines/postgresql/client/client.h"
-#include "engines/postgresql/promotion/promotion.h"
+#include "engines/postgresql/promotion/schema.h"
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/unopened/unopened.h"
 #include "engines/postgresql/wal/wal.h"
@@ -45,9 +45,10 @@
 struct source {
 	const char *epochs, *contracts, *admissions;
 };
-static const struct source tables = { EPOCHS("vouch.epoch", "vouch.contract"),
-				      CONTRACTS("vouch.contract"),
-				      ADMISSIONS("vouch.admission") };
+static const struct source tables = {
+	EPOCHS(" pg_vouch.epoch", " pg_vouch.contract"),
+	CONTRACTS(" pg_vouch.contract"), ADMISSIONS(" pg_vouch.admission")
+};
 static const struct source spare = {
 	EPOCHS(VOUCH_PG_SPARE_EPOCH, VOUCH_PG_SPARE_CONTRACT),
 	CONTRACTS(VOUCH_PG_SPARE_CONTRACT), ADMISSIONS(VOUCH_PG_SPARE_ADMISSION)
@@ -145,14 +146,15 @@ static enum vouch_error_code senseless(const struct vouch_config *config,
 
 	if (stranger_find(config, holder, stranger) ||
 	    stranger_find(config, members, stranger))
-		return vouch__error_set(error, VOUCH_E_MALFORMED,
-					"the row of the newest epoch in "
-					"vouch.%s names node %s, which is not "
-					"in 'members'. Add %s to 'members' "
-					"again",
-					what, stranger, stranger);
+		return vouch__error_set(
+			error, VOUCH_E_MALFORMED,
+			"the row of the newest epoch in "
+			"pg_vouch.%s names node %s, which is not "
+			"in 'members'. Add %s to 'members' "
+			"again",
+			what, stranger, stranger);
 	return vouch__error_set(error, VOUCH_E_MALFORMED,
-				"the row of the newest epoch in vouch.%s is "
+				"the row of the newest epoch in pg_vouch.%s is "
 				"invalid",
 				what);
 }
@@ -294,7 +296,7 @@ admissions_read(const struct vouch_config *config, PGconn *connection,
 	return VOUCH_OK;
 }
 
-/* A release that changes the meaning of a row runs COMMENT ON SCHEMA vouch
+/* A release that changes the meaning of a row runs COMMENT ON SCHEMA pg_vouch
  * IS 'format 2'. Without a comment the format is 1. Additional columns
  * change nothing. */
 static enum vouch_error_code tables_check(PGconn *connection,
@@ -317,13 +319,13 @@ static enum vouch_error_code tables_check(PGconn *connection,
 		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
 					"vouch's tables are missing: the "
 					"database was never adopted, or the "
-					"schema vouch was dropped");
+					"schema pg_vouch was dropped");
 	if (!PQgetisnull(result, 0, 1) &&
 	    (!vouch__pg_value_u64(result, 0, 1, &format) ||
 	     format > VOUCH_RECORD_FORMAT))
 		return vouch__error_set(
 			error, VOUCH_E_MALFORMED,
-			"the schema vouch has format %s, but "
+			"the schema pg_vouch has format %s, but "
 			"this release reads format %d; " VOUCH_FORMAT_UPGRADE,
 			PQgetvalue(result, 0, 1), VOUCH_RECORD_FORMAT);
 	return VOUCH_OK;
@@ -407,11 +409,13 @@ enum vouch_error_code vouch__pg_records_observe(
 				      error));
 	code = source_read(config, connection, &tables, deadline, record,
 			   &newest, error);
-	if (code == VOUCH_OK &&
-	    vouch__pg_spare_objects(config, connection, 0, deadline))
-		code = vouch__error_set(error, VOUCH_E_MALFORMED,
-					"the schema vouch comes from another "
-					"database or from an older dump");
+	if (code == VOUCH_OK && newest != 0 &&
+	    (vouch__pg_spare_objects(config, connection, 0, deadline) ||
+	     vouch__pg_tables_are_behind(connection, deadline)))
+		code = vouch__error_set(
+			error, VOUCH_E_MALFORMED,
+			"vouch's tables are outdated, or come from another "
+			"database");
 	/* Without a newest epoch it is the format that makes no sense: that is
 	 * no damage. */
 	if (code == VOUCH_OK ? !is_whole(record, newest)
@@ -432,27 +436,30 @@ const char vouch__pg_spare_sql[] =
 	", ' ', json_build_object('epoch', row_to_json(e), 'contract',"
 	" (SELECT json_agg(c ORDER BY c.serial) FROM (SELECT serial, epoch, "
 	"phase,"
-	"  pinned, method, k, members FROM vouch.contract) c"
+	"  pinned, method, k, members FROM pg_vouch.contract) c"
 	"  WHERE c.epoch = e.epoch AND c.serial <> ALL (ARRAY(SELECT serial"
-	"  FROM vouch.contract WHERE epoch = e.epoch AND serial < (SELECT"
-	"  max(serial) FROM vouch.contract WHERE epoch = e.epoch"
+	"  FROM pg_vouch.contract WHERE epoch = e.epoch AND serial < (SELECT"
+	"  max(serial) FROM pg_vouch.contract WHERE epoch = e.epoch"
 	"  AND phase = 'in-force') ORDER BY serial OFFSET 1))), 'admission',"
 	" (SELECT json_agg(a) FROM (SELECT DISTINCT ON (node) serial, node,"
-	"  incarnation FROM vouch.admission ORDER BY node, serial DESC) a)))"
-	" FROM (SELECT epoch, holder, incarnation, timeline FROM vouch.epoch"
+	"  incarnation FROM pg_vouch.admission ORDER BY node, serial DESC) a),"
+	" 'origin', (SELECT row_to_json(o) FROM (SELECT start_lsn, request_id,"
+	"  at FROM pg_vouch.epoch WHERE epoch = e.epoch) o)))"
+	" FROM (SELECT epoch, holder, incarnation, timeline FROM pg_vouch.epoch"
 	"  ORDER BY epoch DESC LIMIT 1) e";
 
-static enum vouch_error_code setting_write(PGconn *connection, const char *rows,
+static enum vouch_error_code setting_write(PGconn *connection, int is_former,
+					   const char *rows,
 					   struct vouch_deadline deadline,
 					   struct vouch_error *error)
 {
-	static const char command[] =
-		"ALTER DATABASE template1 SET " VOUCH_PG_SPARE_NAME " = ";
 	VOUCH_OWNED_TEXT(value) =
 		PQescapeLiteral(connection, rows, strlen(rows));
 	VOUCH_OWNED_TEXT(sql) = NULL;
 
-	if (value != NULL && asprintf(&sql, "%s%s", command, value) < 0)
+	if (value != NULL &&
+	    asprintf(&sql, "ALTER DATABASE %s SET " VOUCH_PG_SPARE_NAME " = %s",
+		     VOUCH_PG_SPARE_HOME(is_former), value) < 0)
 		sql = NULL;
 	if (sql == NULL)
 		return VOUCH_NO_MEMORY(error);
@@ -493,7 +500,7 @@ int vouch__pg_spare_objects(const struct vouch_config *config,
 		"SELECT e.epoch, e.timeline, s.one->>'epoch',"
 		" s.one->>'timeline', row_to_json(e)::text = s.one::text"
 		" FROM (SELECT epoch, holder, incarnation, timeline"
-		"  FROM vouch.epoch ORDER BY epoch DESC LIMIT 1) e,"
+		"  FROM pg_vouch.epoch ORDER BY epoch DESC LIMIT 1) e,"
 		" (SELECT " VOUCH_PG_SPARE "->'epoch') s(one)";
 	uint64_t epoch = 0, spare_epoch = 0;
 	uint32_t timeline = 0, spare_timeline = 0;
@@ -514,7 +521,7 @@ int vouch__pg_spare_objects(const struct vouch_config *config,
 				   new_timeline));
 	if (objects)
 		vouch__log(LOG_WARNING,
-			   "P6-S1: the schema vouch names epoch %" PRIu64 ", "
+			   "P6-S1: vouch's tables name epoch %" PRIu64 ", "
 			   "which does not match this node's WAL. A dump of "
 			   "another database, or an older dump, may have been "
 			   "restored. vouch uses epoch %" PRIu64,
@@ -529,19 +536,20 @@ enum vouch_error_code vouch__pg_spare_write(PGconn *connection,
 	struct vouch_error why = { 0 };
 	VOUCH_PG_RESULT(result);
 	enum vouch_error_code code;
+	int is_former;
 
+	VOUCH_TRY(vouch__pg_is_former(connection, deadline, &is_former, error));
 	VOUCH_TRY(vouch__pg_command(connection, "SAVEPOINT spare", deadline,
 				    error));
 	code = vouch__pg_select(connection, vouch__pg_spare_sql, deadline,
 				&result, &why);
 	if (code == VOUCH_OK && PQntuples(result) == 1)
-		code = setting_write(connection, PQgetvalue(result, 0, 0),
-				     deadline, &why);
+		code = setting_write(connection, is_former,
+				     PQgetvalue(result, 0, 0), deadline, &why);
 	if (code == VOUCH_OK)
 		return code;
 	vouch__log(LOG_WARNING,
-		   "could not write the spare copy of vouch's records to "
-		   "template1: %s",
+		   "could not write the spare copy of vouch's records: %s",
 		   why.text);
 	VOUCH_TRY(vouch__pg_command(connection, "ROLLBACK TO SAVEPOINT spare",
 				    deadline, error));
@@ -549,10 +557,32 @@ enum vouch_error_code vouch__pg_spare_write(PGconn *connection,
 	if (vouch__pg_select_answer(
 		    connection,
 		    "SELECT EXISTS (SELECT FROM " VOUCH_PG_SPARE_EPOCH " s"
-		    " WHERE s.epoch = (SELECT max(epoch) FROM vouch.epoch))",
+		    " WHERE s.epoch = (SELECT max(epoch) FROM pg_vouch.epoch))",
 		    deadline, error) == VOUCH_NO)
 		return VOUCH_OK;
-	return vouch__error_set(error, VOUCH_E_BUSY,
-				"could not update the records in template1: %s",
-				why.text);
+	return vouch__error_set(
+		error, VOUCH_E_BUSY,
+		"could not update the spare copy of vouch's records: %s",
+		why.text);
+}
+
+enum vouch_error_code vouch__pg_spare_move(PGconn *connection, int to_former,
+					   struct vouch_deadline deadline,
+					   struct vouch_error *error)
+{
+	VOUCH_OWNED_TEXT(sql) = strdup(vouch__pg_spare_sql);
+	VOUCH_PG_RESULT(result);
+
+	if (!sql)
+		return VOUCH_NO_MEMORY(error);
+	if (to_former)
+		vouch__pg_former_names(sql);
+	VOUCH_TRY(vouch__pg_select(connection, sql, deadline, &result, error));
+	if (PQntuples(result) != 1)
+		return vouch__error_set(error, VOUCH_E_NOT_FOUND,
+					"the table epoch is empty");
+	VOUCH_TRY(vouch__pg_command(connection, VOUCH_PG_SPARE_REMOVE, deadline,
+				    error));
+	return setting_write(connection, to_former, PQgetvalue(result, 0, 0),
+			     deadline, error);
 }

@@ -122,7 +122,7 @@ enum vouch_error_code vouch__pg_spare_records(const struct vouch_config *config,
 		return VOUCH_OK;
 	memset(record, 0, sizeof(*record));
 	return vouch__error_set(error, VOUCH_E_MALFORMED,
-				"the records in the database template1 are "
-				"invalid, or name a node that is not in "
+				"the spare copy of vouch's records is "
+				"invalid, or names a node that is not in "
 				"'members'");
 }

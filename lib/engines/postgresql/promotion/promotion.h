@@ -103,21 +103,29 @@ enum vouch_error_code vouch__pg_admit(const struct vouch_config *config,
 
 /*
  * The records of the newest epoch have a spare copy in a shared catalog, as
- * a setting of template1. The transaction that writes the rows writes this
- * copy too, so both travel in the same WAL. If users drop or lock the
- * tables, or restore an older dump, the copy still proves what the WAL
- * contains, until the primary writes the tables again (P6-S1). Only a
- * superuser can write that setting.
+ * a setting of template0, or of template1 for release 0.4.0. The transaction
+ * that writes the rows writes this copy too, so both travel in the same WAL. If
+ * users drop the database, or drop or lock the tables, the copy still proves
+ * what the WAL contains (P6-S1). Only a superuser can write that setting.
  */
 
 #define VOUCH_PG_SPARE_NAME "vouch.records"
+#define VOUCH_PG_SPARE_HOME(is_former) ((is_former) ? "template1" : "template0")
+/* Users may have dropped either database. */
+#define VOUCH_PG_SPARE_REMOVE                                                  \
+	"DO $$DECLARE d name; BEGIN FOR d IN SELECT datname FROM pg_database"  \
+	" WHERE datname IN ('template0', 'template1') LOOP EXECUTE format("    \
+	"'ALTER DATABASE %I RESET " VOUCH_PG_SPARE_NAME                        \
+	"', d); END LOOP; END$$"
 /* In a query: "vouch.records=EPOCH TIMELINE SYSTEM {...}"; null where there is
  * none. A new session has read that catalog already. */
 #define VOUCH_PG_SPARE_TEXT                                                    \
 	"(SELECT o.one FROM pg_db_role_setting d, pg_database b,"              \
 	" unnest(d.setconfig) AS o(one) WHERE d.setrole = 0"                   \
-	" AND b.oid = d.setdatabase AND b.datname = 'template1'"               \
-	" AND o.one LIKE '" VOUCH_PG_SPARE_NAME "=%')"
+	" AND b.oid = d.setdatabase AND b.datname IN ('template0', "           \
+	"'template1')"                                                         \
+	" AND o.one LIKE '" VOUCH_PG_SPARE_NAME                                \
+	"=%' ORDER BY b.datname LIMIT 1)"
 /* Which database it is of: a dump of all databases has such settings, too. */
 #define VOUCH_PG_SPARE_SYSTEM                                                  \
 	"(SELECT system_identifier::text FROM pg_control_system())"
@@ -165,5 +173,9 @@ extern const char vouch__pg_spare_sql[];
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_spare_write(PGconn *connection, struct vouch_deadline deadline,
 		      struct vouch_error *error);
+/* Call this in the transaction that moved the tables. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_spare_move(PGconn *connection, int to_former,
+		     struct vouch_deadline deadline, struct vouch_error *error);
 
 #endif

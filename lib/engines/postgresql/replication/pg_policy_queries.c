@@ -38,7 +38,7 @@ vouch__pg_timeline_epoch(const struct vouch_config *config,
 
 	VOUCH_TRY(VOUCH_BUILD(
 		sql, error,
-		"SELECT min(epoch) FROM vouch.epoch WHERE timeline = %u",
+		"SELECT min(epoch) FROM pg_vouch.epoch WHERE timeline = %u",
 		timeline));
 	VOUCH_TRY(vouch__pg_connect_member(config, member, deadline,
 					   &connection, error));

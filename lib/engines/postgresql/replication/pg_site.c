@@ -19,17 +19,17 @@ static const char state_question[] =
 /* The statements that are due, or null. They wait for no standby. */
 static const char open_question[] =
 	"SELECT format('SET LOCAL synchronous_commit = local;"
-	" DROP ROUTINE IF EXISTS vouch.site_notice();"
-	" CREATE FUNCTION vouch.site_notice() RETURNS text"
+	" DROP ROUTINE IF EXISTS pg_vouch.site_notice();"
+	" CREATE FUNCTION pg_vouch.site_notice() RETURNS text"
 	" LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog"
 	" RETURN pg_read_file(%L, 0, 16000, true);"
-	" REVOKE ALL ON FUNCTION vouch.site_notice() FROM PUBLIC;"
-	" GRANT EXECUTE ON FUNCTION vouch.site_notice(), "
+	" REVOKE ALL ON FUNCTION pg_vouch.site_notice() FROM PUBLIC;"
+	" GRANT EXECUTE ON FUNCTION pg_vouch.site_notice(), "
 	VOUCH_PG_REWIND_FUNCTIONS " TO %I',"
 	" $2::text, $1::text)"
 	" WHERE has_function_privilege($1::name,"
 	VOUCH_PG_OWN_FUNCTION("site_notice") ", 'EXECUTE') IS NOT TRUE"
-	" AND EXISTS (SELECT FROM pg_namespace WHERE nspname = 'vouch'"
+	" AND EXISTS (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch'"
 	"  AND nspowner <> 10) IS FALSE";
 static const char notice_is_ours[] =
 	"SELECT " VOUCH_PG_OWN_FUNCTION("site_notice") " IS NOT NULL";
@@ -61,8 +61,8 @@ static void notice_read(PGconn *connection, struct vouch_deadline deadline,
 
 	if (vouch__pg_select_answer(connection, notice_is_ours, deadline,
 				    VOUCH_IGNORED) == VOUCH_YES &&
-	    vouch__pg_select(connection, "SELECT vouch.site_notice()", deadline,
-			     &result, VOUCH_IGNORED) == VOUCH_OK)
+	    vouch__pg_select(connection, "SELECT pg_vouch.site_notice()",
+			     deadline, &result, VOUCH_IGNORED) == VOUCH_OK)
 		(void)vouch__pg_value_text(result, 0, 0, answer->notice,
 					   sizeof(answer->notice));
 }

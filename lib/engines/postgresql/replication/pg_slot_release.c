@@ -23,18 +23,18 @@ enum { INVALIDATES_SINCE = 160000, LIMIT_MIN_MB = 32, PAUSE_MS = 5 };
 /*
  * $1: this node. The slot has yet to decode WAL that another primary wrote, and
  * that primary did not keep catalog rows for it. A promotion may have failed
- * before its row in vouch.epoch. Its timeline is another node's if the history
+ * before its row in pg_vouch.epoch. Its timeline is another node's if the history
  * file arrived after standby.signal, which this node's own promotion recreates.
  */
 static const char stale_sql[] =
 	"SELECT slot_name FROM pg_replication_slots"
 	" WHERE slot_type = 'logical' AND NOT " VOUCH_PG_SYNCHRONIZES_BY_EXTENSION
-	" AND (EXISTS (SELECT FROM vouch.epoch"
+	" AND (EXISTS (SELECT FROM pg_vouch.epoch"
 	"  WHERE holder <> $1 AND start_lsn >= restart_lsn)"
 	" OR pg_is_in_recovery() AND EXISTS (SELECT FROM greatest("
 	"   (SELECT received_tli FROM pg_stat_wal_receiver),"
 	"   (SELECT min_recovery_end_timeline FROM pg_control_recovery())) t"
-	"  WHERE t > (SELECT timeline FROM vouch.epoch ORDER BY epoch DESC LIMIT 1)"
+	"  WHERE t > (SELECT timeline FROM pg_vouch.epoch ORDER BY epoch DESC LIMIT 1)"
 	"  AND (pg_stat_file('pg_wal/' || lpad(upper(to_hex(t)), 8, '0')"
 	"    || '.history', true)).modification"
 	"   > (pg_stat_file('standby.signal', true)).modification))";
@@ -73,8 +73,8 @@ static const char stranded_sql[] = WITH_BEHIND
 	" WHERE pg_is_in_recovery() AND NOT active AND NOT " VOUCH_PG_IS_OWN_SLOT
 	" AND to_jsonb(b)->>'synced' IS DISTINCT FROM 'true'"
 	" AND slot_name <> 'pg_conflict_detection'"
-	" AND $3 <> (SELECT holder FROM vouch.epoch ORDER BY epoch DESC LIMIT 1)"
-	" AND $3 = (SELECT holder FROM vouch.epoch"
+	" AND $3 <> (SELECT holder FROM pg_vouch.epoch ORDER BY epoch DESC LIMIT 1)"
+	" AND $3 = (SELECT holder FROM pg_vouch.epoch"
 	"  ORDER BY start_lsn < lsn DESC, abs(start_lsn - lsn) LIMIT 1)";
 /* clang-format on */
 

@@ -3,7 +3,8 @@
  * A standby reports its newest epoch only when it has replayed that record.
  * After its start, the same holds for the end of its WAL. Other nodes may need
  * both for their promotion (P6-F3). So the agent of a delayed standby reads
- * them from pg_wal, and the members get them from the function vouch.wal_end().
+ * them from pg_wal, and the members get them from the function
+ * pg_vouch.wal_end().
  *
  * The position holds until the server first starts a WAL receiver, and then
  * reports a position itself. So it is stored with the server's start time,
@@ -29,14 +30,14 @@ enum column { TIMELINE, LSN, EPOCH, HOLDER, INCARNATION };
 
 static const char offer_sql[] =
 	"SELECT $f$SET LOCAL synchronous_commit = local;"
-	" DROP ROUTINE IF EXISTS vouch.wal_end();"
-	" CREATE FUNCTION vouch.wal_end(OUT timeline text, OUT lsn text, OUT epoch text,"
+	" DROP ROUTINE IF EXISTS pg_vouch.wal_end();"
+	" CREATE FUNCTION pg_vouch.wal_end(OUT timeline text, OUT lsn text, OUT epoch text,"
 	"  OUT holder text, OUT incarnation text) LANGUAGE sql"
 	" SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$" WAL_END "$$;"
-	" REVOKE ALL ON FUNCTION vouch.wal_end() FROM PUBLIC;"
-	" GRANT EXECUTE ON FUNCTION vouch.wal_end() TO $f$ || quote_ident($1::text)"
+	" REVOKE ALL ON FUNCTION pg_vouch.wal_end() FROM PUBLIC;"
+	" GRANT EXECUTE ON FUNCTION pg_vouch.wal_end() TO $f$ || quote_ident($1::text)"
 	" WHERE NOT pg_is_in_recovery() AND " IS_USABLE("$1") " IS NOT TRUE AND EXISTS"
-	" (SELECT FROM pg_namespace WHERE nspname = 'vouch' AND nspowner = 10)";
+	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 static const char held_sql[] =
 	"SELECT " STARTED " WHERE pg_is_in_recovery() AND (" VOUCH_PG_IS_REPLAY_HELD ")";
@@ -93,7 +94,7 @@ static int published_ask(PGconn *connection, struct vouch_deadline deadline,
 {
 	return vouch__pg_select_answer(connection, usable_sql, deadline,
 				       VOUCH_IGNORED) == VOUCH_YES &&
-	       vouch__pg_select(connection, "SELECT * FROM vouch.wal_end()",
+	       vouch__pg_select(connection, "SELECT * FROM pg_vouch.wal_end()",
 				deadline, result, VOUCH_IGNORED) == VOUCH_OK;
 }
 

@@ -465,6 +465,9 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 	if (config->socket_dir[0] != '\0')
 		sockets_add(config, incarnation != NULL, settings);
 	if (incarnation != NULL)
+		add(settings, VOUCH_PG_KNOWS_SCHEMA, strdup("on"))->only_start =
+			1;
+	if (incarnation != NULL)
 		vouch__pg_settings_keep_own(config, settings);
 	for (size_t i = 0; i < settings->count; i++)
 		if (settings->list[i].value == NULL)

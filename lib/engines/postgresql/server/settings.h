@@ -69,6 +69,9 @@ vouch__pg_settings_name(const struct vouch_config *config,
 
 /* For a start of a standby whose agent has sealed its WAL. */
 #define VOUCH_PG_SEAL "vouch.seal"
+/* Each start gives the server this setting, which release 0.4.0 does not
+ * (promotion/schema.h). */
+#define VOUCH_PG_KNOWS_SCHEMA "vouch.knows_schema"
 /* clang-format on */
 
 /* Adds a setting that is only for this start. The value is copied. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file finds the spare copy of vouch's records among the settings of the
- * database template1. */
+ * database template0, or else of template1. */
 #include "engines/postgresql/promotion/promotion.h"
 #include "engines/postgresql/unopened/catalogs.h"
 #include "engines/postgresql/unopened/decompress.h"
@@ -17,15 +17,16 @@ struct search {
 static enum vouch_error_code unreadable(const struct search *it)
 {
 	return vouch__error_set(it->error, VOUCH_E_CORRUPT,
-				"could not read the settings of the database "
-				"template1 from the files");
+				"could not read the settings of the template "
+				"databases from the files");
 }
 
 static enum vouch_error_code missing(const struct search *it)
 {
-	return vouch__error_set(it->error, VOUCH_E_NOT_FOUND,
-				"the database template1 has no copy of vouch's "
-				"records");
+	return vouch__error_set(
+		it->error, VOUCH_E_NOT_FOUND,
+		"the template databases have no copy of vouch's "
+		"records");
 }
 
 static struct vouch_pg_bytes columns_of(struct vouch_pg_bytes tuple)
@@ -134,21 +135,15 @@ static enum vouch_error_code detoast(struct search *it,
 	return VOUCH_OK;
 }
 
-enum vouch_error_code
-vouch__pg_catalogs_spare(const struct vouch_config *config,
-			 const struct vouch_pg_catalogs *copy, char **text,
-			 struct vouch_error *error)
+static enum vouch_error_code setting_find(struct search *it,
+					  const char *database, char **text)
 {
 	static const char name[] = VOUCH_PG_SPARE_NAME "=";
-	VOUCH_LOCAL(struct search, it);
 	struct vouch_pg_bytes row, array = { 0 };
 	uint32_t key[2] = { 0 }; /* the database, and no role */
 
-	it->config = config;
-	it->copy = copy;
-	it->error = error;
-	VOUCH_TRY(row_find(it, VOUCH_PG_DATABASES, sizeof(uint32_t),
-			   "template1", sizeof("template1"), &row));
+	VOUCH_TRY(row_find(it, VOUCH_PG_DATABASES, sizeof(uint32_t), database,
+			   strlen(database) + 1, &row));
 	key[0] = vouch__pg_number_at(row, 0, 4);
 	VOUCH_TRY(
 		row_find(it, VOUCH_PG_DB_SETTINGS, 0, key, sizeof(key), &row));
@@ -161,9 +156,25 @@ vouch__pg_catalogs_spare(const struct vouch_config *config,
 		if (one.left > strlen(name) &&
 		    memcmp(one.at, name, strlen(name)) == 0) {
 			*text = strndup((const char *)one.at, one.left);
-			return *text ? VOUCH_OK : VOUCH_NO_MEMORY(error);
+			return *text ? VOUCH_OK : VOUCH_NO_MEMORY(it->error);
 		}
 		(void)vouch__pg_take(&array, -one.left % 4);
 	}
 	return missing(it);
+}
+
+enum vouch_error_code
+vouch__pg_catalogs_spare(const struct vouch_config *config,
+			 const struct vouch_pg_catalogs *copy, char **text,
+			 struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct search, it);
+	enum vouch_error_code code;
+
+	it->config = config;
+	it->copy = copy;
+	it->error = error;
+	code = setting_find(it, "template0", text);
+	return code == VOUCH_E_NOT_FOUND ? setting_find(it, "template1", text)
+					 : code;
 }
