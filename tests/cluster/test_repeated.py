@@ -131,7 +131,8 @@ def test_switchover(it: Lab, report: Report) -> None:
         report.command("repeated at once after '%s'" % text, again(it, target, "switchover " + target), prints="the primary")
         report.check(target + " is the primary", primary(it) == target)
         leaves_nothing(it, report)
-    it.on("n1", *CLONE, "--move", "--promoted", "--node", "n1")
+    it.on("n1", "cibadmin", "--create", "--scope=constraints", "--xml-text",
+          "<rsc_location id='cli-prefer-pgsql-clone' rsc='pgsql-clone' role='Promoted' node='n1' score='INFINITY'/>")
     again(it, "n1", "switchover n1")
     report.check("an operator's own move stays", "cli-prefer" in it.on("n1", "cibadmin", "--query", "--scope=constraints").stdout)
     it.on("n1", *CLONE, "--clear")
