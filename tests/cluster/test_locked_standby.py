@@ -59,6 +59,20 @@ def changed(report, it, relation):
     held(report, it, relation)
 
 
+def missed(report, it, relation):
+    """One standby loses its connection under the lock. The primary would not survive a longer lock on a shared catalog."""
+    primary = it.promoted()
+    behind = next(node for node in NODES if node != primary)
+    lock(it, primary, relation)
+    it.block(behind, primary)
+    it.on(primary, "rm", "/tmp/locked")
+    job_reaches(it, primary, "committed")
+    rows = commit(it, primary)
+    it.run("power", "off", primary)
+    it.unblock(behind)
+    takes_over(report, it, relation + " was released on one standby", primary, rows)
+
+
 def released(report, it, relation):
     """One standby is stopped under the lock, and misses its end."""
     primary = it.promoted()
@@ -84,5 +98,5 @@ def each(case, default):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"held": each(held, "pg_class pg_authid pg_vouch.epoch"), "released": each(released, "pg_class pg_authid"),
-                   "changed": each(changed, "pg_proc")}))
+    sys.exit(main({"held": each(held, "pg_class pg_authid pg_vouch.epoch"), "released": each(released, "pg_class"),
+                   "missed": each(missed, "pg_authid"), "changed": each(changed, "pg_proc")}))
