@@ -89,8 +89,9 @@ static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 /* These describe one node, or its part in the replication. */
 static const char per_node[] =
 	"cluster_name port unix_socket_directories data_directory config_file "
-	"hba_file ident_file external_pid_file ssl_cert_file ssl_key_file "
-	"primary_conninfo primary_slot_name synchronous_standby_names "
+	"hba_file ident_file hosts_file external_pid_file ssl_cert_file "
+	"ssl_key_file primary_conninfo primary_slot_name "
+	"synchronous_standby_names "
 	"synchronized_standby_slots recovery_min_apply_delay "
 	"recovery_end_command recovery_init_sync_method wal_recycle";
 /* clang-format on */
