@@ -78,7 +78,7 @@ Manages PostgreSQL with streaming replication as a promotable clone. Every serve
 <content type="string" default="manual"/>
 </parameter>
 <parameter name="clone_command" required="0" reloadable="1">
-<longdesc lang="en">A shell command that restores the latest backup into the directory %p, when a node joins or is re-cloned. %h is the node's address in members. With tablespaces, a command other than pgbackrest runs only if it restores them into %t. A word that contains %t is repeated for each tablespace, with its name as %n and its OID as %o. The command runs as system_user, and must contain no double quotes and no secret. If the command fails, vouch takes a base backup.</longdesc>
+<longdesc lang="en">A shell command that restores the latest backup into the directory %p, when a node joins or is re-cloned. %h is the node's address in members. With tablespaces, a command other than pgbackrest runs only if it restores them into %t. An argument that contains %t is repeated for each tablespace, with its name as %n and its OID as %o. The command runs as system_user, and must contain no double quotes and no secret. If the command fails, vouch takes a base backup.</longdesc>
 <shortdesc lang="en">Command that restores a backup</shortdesc>
 <content type="string"/>
 </parameter>
