@@ -4,7 +4,7 @@
  * installed, no connection can be made, and each function fails as it would for
  * a NULL connection or result.
  */
-#include <libpq-fe.h>
+#include <libpq-events.h>
 
 #include "common/libraries/libraries.h"
 #include "common/log_line.h"
@@ -59,6 +59,12 @@ FORWARD(void *, PQsslStruct, (PGconn *c, const char *name), (c, name), NULL)
 FORWARD(int, PQsetnonblocking, (PGconn *c, int on), (c, on), -1)
 FORWARD(PGVerbosity, PQsetErrorVerbosity, (PGconn *c, PGVerbosity verbosity),
 	(c, verbosity), PQERRORS_DEFAULT)
+FORWARD(int, PQregisterEventProc, (PGconn *c, PGEventProc key, const char *name,
+	void *data), (c, key, name, data), 0)
+FORWARD(int, PQsetInstanceData, (PGconn *c, PGEventProc key, void *data),
+	(c, key, data), 0)
+FORWARD(void *, PQinstanceData, (const PGconn *c, PGEventProc key), (c, key),
+	NULL)
 
 FORWARD(char *, PQescapeIdentifier, (PGconn *c, const char *text,
 	size_t length), (c, text, length), NULL)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file runs statements within a deadline, and reads their results. */
 #include <ctype.h>
+#include <libpq-events.h>
 #include <poll.h>
 
 #include "engines/engine.h"
@@ -268,6 +269,25 @@ void vouch__pg_former_names(char *sql)
 		memmove(at, at + strlen("pg_"), strlen(at + strlen("pg_")) + 1);
 }
 
+/* libpq keeps a caller's data with a connection only under such a function. */
+static int schema_key(PGEventId event, void *details, void *unused)
+{
+	(void)event, (void)details, (void)unused;
+	return 1;
+}
+
+/* A connection that has seen pg_vouch does not look for it again, until an
+ * error or its own DDL. If the records move meanwhile, readers use the spare
+ * copy. */
+static void schema_note(PGconn *connection, int is_seen)
+{
+	if (is_seen)
+		(void)PQregisterEventProc(connection, schema_key, "vouch",
+					  NULL);
+	(void)PQsetInstanceData(connection, schema_key,
+				is_seen ? connection : NULL);
+}
+
 /* A restored schema vouch has no spare copy with this system identifier, and no
  * admission of this data directory. Once the records have moved, the spare copy
  * in template0 outranks both (P6-S1). */
@@ -304,6 +324,7 @@ enum vouch_error_code vouch__pg_is_former(PGconn *connection,
 		VOUCH_TRY(vouch__pg_select(connection, questions[i], deadline,
 					   &result, error));
 		answer = vouch__pg_value_answer(result, 0, 0);
+		schema_note(connection, i == 0 && answer == VOUCH_NO);
 	}
 	*is_former = answer == VOUCH_YES;
 	return VOUCH_OK;
@@ -327,7 +348,7 @@ enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 	    vouch__starts_with(PQoptions(connection), VOUCH_PG_IN_SENDER))
 		return sender_query(connection, sql, parameters, count,
 				    deadline, result, sqlstate, error);
-	if (schema_find(sql))
+	if (schema_find(sql) && !PQinstanceData(connection, schema_key))
 		VOUCH_TRY(vouch__pg_is_former(connection, deadline, &is_former,
 					      error));
 	if (is_former) {
@@ -349,6 +370,7 @@ enum vouch_error_code vouch__pg_query(PGconn *connection, const char *sql,
 	if (code != VOUCH_OK) {
 		PQclear(*result);
 		*result = NULL;
+		schema_note(connection, 0);
 	}
 	return code;
 }
@@ -621,6 +643,8 @@ enum vouch_error_code vouch__pg_ddl(PGconn *connection, const char *sql,
 		wrapped = NULL;
 		return VOUCH_NO_MEMORY(error);
 	}
-	return vouch__pg_query(connection, wrapped ? wrapped : sql, NULL, 0,
-			       deadline, &result, sqlstate, error);
+	VOUCH_TRY(vouch__pg_query(connection, wrapped ? wrapped : sql, NULL, 0,
+				  deadline, &result, sqlstate, error));
+	schema_note(connection, 0);
+	return VOUCH_OK;
 }

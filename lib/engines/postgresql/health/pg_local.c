@@ -71,8 +71,11 @@ enum column {
  * their names as standbys begin with, $5 the role that probes.
  * CASE keeps functions from being called in the wrong state of the server. The
  * functions behind the views are asked: a view joins what is not needed here, and
- * clients wait for a promotion that asks this. */
+ * clients wait for a promotion that asks this. Listing the settings is the most
+ * expensive part, so it is done once. */
 static const char pins_question[] =
+	"WITH settings AS MATERIALIZED"
+	" (SELECT name, setting, source FROM pg_show_all_settings()) "
 	"SELECT pg_is_in_recovery(), "
 	"(SELECT system_identifier FROM pg_control_system()), "
 	"CASE WHEN pg_is_in_recovery() THEN greatest("
@@ -85,10 +88,11 @@ static const char pins_question[] =
 	" greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())"
 	" ELSE pg_current_wal_flush_lsn() END, '0/0'), "
 	"(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, "
-	"current_setting('cluster_name'), " VOUCH_PG_NAME_IS_PINNED ", "
+	"current_setting('cluster_name'), "
+	"(SELECT source = 'command line' FROM settings WHERE name = 'cluster_name'), "
 	"(SELECT string_agg(w.name, ', ' ORDER BY w.name)"
 	" FROM unnest($1::text[], $2::text[]) AS w(name, value)"
-	" LEFT JOIN pg_show_all_settings() s ON s.name = w.name"
+	" LEFT JOIN settings s ON s.name = w.name"
 	" WHERE CASE WHEN s.source IS NULL OR s.source IN " FROM_SERVER
 	"  THEN true"
 	" WHEN s.source <> 'command line' OR w.value IS NULL THEN false"
@@ -100,7 +104,7 @@ static const char pins_question[] =
 	" AND (w.name <> 'hot_standby' OR pg_is_in_recovery())), "
 	"(SELECT string_agg(w.name || '=' || w.value, E'\n')"
 	" FROM unnest($1::text[], $2::text[]) AS w(name, value)"
-	" JOIN pg_show_all_settings() s ON s.name = w.name"
+	" JOIN settings s ON s.name = w.name"
 	" WHERE s.source <> 'command line' AND s.source NOT IN " FROM_SERVER "), "
 	VOUCH_PG_MODULE_COLUMNS;
 /* These columns follow, from WEAKENED on. They take most of the time. */
