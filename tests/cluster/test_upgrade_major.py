@@ -17,6 +17,7 @@ from major import ACCEPT, BACK, DROP, NEW, OLD, UPGRADE, all_run, having, home_g
 from signing import sign  # noqa: E402
 
 MAIN = "/var/lib/postgresql/%s/main"
+EPOCHS = "select string_agg(concat(epoch, holder, request_id, at), ' ' order by epoch) from pg_vouch.epoch"
 LOG = "/var/lib/postgresql/wal"  # n1 and n2 have their WAL there
 
 
@@ -87,7 +88,9 @@ def major(report):
         as_on_debian(it)
         checks(report, it)
         it.run("workload", "start", "--rate", "3")
+        epochs = it.sql("n1", EPOCHS)
         succeeded(report, "major: it is upgraded", typed(it, "n1", UPGRADE))
+        report.check("major: the earlier epochs are kept", it.sql("n1", EPOCHS).startswith(epochs + " "), it.sql("n1", EPOCHS))
         report.check("major: every server is of the new version", all_run(it, NEW))
         report.check("major: every node keeps the old directory", having(it, MAIN % OLD) == list(NODES))
         seen = [it.on(node, "readlink", MAIN % NEW + "/pg_wal", check=False).stdout.strip() for node in NODES]

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* This file does what pg_upgrade leaves to the administrator: it carries
- * over the state of logical replication, and checks the new cluster. */
+ * over vouch's records and the state of logical replication, and checks the new
+ * cluster. */
 #include "engines/postgresql/admin/upgrade.h"
 #include "engines/postgresql/inventory/collectors.h"
+#include "engines/postgresql/promotion/schema.h"
 #include "engines/postgresql/wal/wal.h"
 
 enum { ARCHIVE_MS = 40000, ARCHIVE_GAP = 4 };
@@ -206,8 +208,19 @@ enum vouch_error_code vouch__pg_carry_read(const struct vouch_config *config,
 					   struct vouch_inventory *carry,
 					   struct vouch_error *error)
 {
-	return vouch__pg_carry_query(config, of_database, of_cluster, deadline,
-				     carry, error);
+	VOUCH_PG_CONNECTION(connection);
+
+	VOUCH_TRY(vouch__pg_carry_query(config, of_database, of_cluster,
+					deadline, carry, error));
+	VOUCH_TRY(vouch__pg_connect_local(config, deadline, &connection, NULL,
+					  error));
+	if (vouch__pg_tables_check(connection, deadline, VOUCH_IGNORED) !=
+	    VOUCH_OK)
+		return VOUCH_OK;
+	return vouch__list_rows(&(struct vouch_collection){ NULL, connection,
+							    deadline, carry,
+							    error },
+				VOUCH_ITEM_DATABASE, vouch__pg_export_sql);
 }
 
 enum vouch_error_code vouch__pg_carry_query(const struct vouch_config *config,
@@ -236,12 +249,21 @@ enum vouch_error_code vouch__pg_carry_write(const struct vouch_config *config,
 							  deadline, &connection,
 							  error);
 		}
-		if (code != VOUCH_OK ||
-		    vouch__pg_command(connection, item->value, deadline,
-				      error) != VOUCH_OK)
+		if (code == VOUCH_OK && item->kind == VOUCH_ITEM_DATABASE) {
+			if (vouch__pg_tables_import(connection, item->value,
+						    deadline,
+						    error) != VOUCH_OK)
+				return vouch__error_prefix(
+					error, "could not copy vouch's records "
+					       "to the new cluster");
+			vouch__pg_rights_renew(config, deadline);
+		} else if (code != VOUCH_OK ||
+			   vouch__pg_command(connection, item->value, deadline,
+					     error) != VOUCH_OK) {
 			return vouch__error_prefix(
 				error, "could not restore subscriptions and "
 				       "replication slots in the new cluster");
+		}
 	}
 	return VOUCH_OK;
 }

@@ -199,7 +199,8 @@ vouch__pg_carry_check(const struct vouch_config *config,
 /* clang-format on */
 
 /* Lists the statements that restore subscriptions, replication origins and
- * slots. An item's name is the database, and its value is the statement. */
+ * slots. An item's name is the database, and its value is the statement. An
+ * item of the kind VOUCH_ITEM_DATABASE has vouch's records instead. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_carry_read(const struct vouch_config *config,
 		     struct vouch_deadline deadline,

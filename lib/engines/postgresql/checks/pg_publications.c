@@ -63,7 +63,6 @@ enum vouch_error_code vouch__pg_publications_observe(
 	memset(found, 0, sizeof(*found));
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));
-	/* vouch creates a missing database from template0. */
 	if (strcmp(PQdb(connection), config->database) != 0)
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__pg_select(connection,

@@ -68,6 +68,28 @@ static const char fill_sql[] =
 	" FROM " VOUCH_PG_SPARE_ADMISSION " a, " VOUCH_PG_SPARE_EPOCH " e ON CONFLICT DO NOTHING;"
 	SERIAL_RAISE("contract") SERIAL_RAISE("admission");
 
+#define LACKS_ROWS(table) \
+	"EXISTS (SELECT FROM json_to_recordset(copy->'" table "') r(serial bigint)" \
+	" WHERE r.serial NOT IN (SELECT serial FROM pg_vouch." table "))"
+static const char behind_sql[] =
+	"SELECT to_regnamespace('pg_vouch') IS NOT NULL AND CASE WHEN spare = newest"
+	" THEN " LACKS_ROWS("contract") " OR " LACKS_ROWS("admission")
+	" ELSE spare > newest END FROM (SELECT " VOUCH_PG_SPARE " OFFSET 0) s(copy),"
+	" CAST(copy->'epoch'->>'epoch' AS bigint) spare,"
+	" (SELECT coalesce(max(epoch), 0) FROM pg_vouch.epoch) e(newest)";
+
+#define EXPORT(table) "'" table "', (SELECT json_agg(t) FROM pg_vouch." table " t)"
+const char vouch__pg_export_sql[] =
+	"SELECT current_database(), CASE WHEN to_regnamespace('pg_vouch') IS NOT NULL"
+	" THEN json_build_object(" EXPORT("epoch") ", " EXPORT("contract") ", "
+	EXPORT("admission") ") END WHERE EXISTS (SELECT FROM pg_vouch.epoch)";
+#define IMPORT(table) \
+	"INSERT INTO pg_vouch." table " OVERRIDING SYSTEM VALUE SELECT *" \
+	" FROM json_populate_recordset(NULL:: pg_vouch." table "," \
+	" ($1::json->>'" table "')::json)"
+static const char import_sql[] =
+	"WITH e AS (" IMPORT("epoch") "), c AS (" IMPORT("contract") ") " IMPORT("admission");
+
 /* The arguments are the previous schema and the next one. NOWAIT leaves the
  * tables to a running pg_dump. */
 #define COPY_SQL \
@@ -201,19 +223,7 @@ enum vouch_error_code vouch__pg_tables_open(const struct vouch_config *config,
 int vouch__pg_tables_are_behind(PGconn *connection,
 				struct vouch_deadline deadline)
 {
-	static const char sql[] =
-		"SELECT to_regnamespace('pg_vouch') IS NOT NULL AND"
-		" CASE WHEN s.epoch = e.epoch THEN NOT"
-		" ARRAY(SELECT serial FROM pg_vouch.contract) @>"
-		" ARRAY(SELECT serial FROM " VOUCH_PG_SPARE_CONTRACT
-		" c) OR NOT"
-		" ARRAY(SELECT serial FROM pg_vouch.admission) @>"
-		" ARRAY(SELECT serial FROM " VOUCH_PG_SPARE_ADMISSION " a)"
-		" ELSE s.epoch > e.epoch END FROM " VOUCH_PG_SPARE_EPOCH " s,"
-		" (SELECT coalesce(max(epoch), 0) FROM pg_vouch.epoch) "
-		"e(epoch)";
-
-	return vouch__pg_select_answer(connection, sql, deadline,
+	return vouch__pg_select_answer(connection, behind_sql, deadline,
 				       VOUCH_IGNORED) == VOUCH_YES;
 }
 
@@ -250,6 +260,28 @@ enum vouch_error_code vouch__pg_tables_grant(const struct vouch_config *config,
 			     NULL, error);
 }
 
+/* The spare copy names the system identifier, which pg_upgrade has changed. */
+enum vouch_error_code vouch__pg_tables_import(PGconn *connection,
+					      const char *rows,
+					      struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	const int is_former = rows[0] == '\0';
+
+	VOUCH_TRY(vouch__pg_write_begin(connection, deadline, error));
+	if (!is_former) {
+		VOUCH_TRY(create(connection, name_of(0), deadline, error));
+		VOUCH_TRY(vouch__pg_execute(connection, import_sql, &rows, 1,
+					    deadline, error));
+		VOUCH_TRY(vouch__pg_command(connection,
+					    SERIAL_RAISE("contract")
+						    SERIAL_RAISE("admission"),
+					    deadline, error));
+	}
+	VOUCH_TRY(vouch__pg_spare_move(connection, is_former, deadline, error));
+	return vouch__pg_command(connection, "COMMIT", deadline, error);
+}
+
 /* --- Release 0.4.0 --- */
 
 static enum vouch_error_code move(const struct vouch_config *config,
@@ -272,6 +304,8 @@ static enum vouch_error_code move(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_spare_move(connection, to_former, deadline, error));
 	VOUCH_TRY(vouch__pg_tables_grant(config, connection, deadline, error));
 	VOUCH_TRY(vouch__pg_command(connection, "COMMIT", deadline, error));
+	/* A kept connection remembers the schema. */
+	vouch__pg_kept_close("");
 	vouch__log(LOG_NOTICE,
 		   "moved vouch's records to the schema %s, since %s", to,
 		   to_former ? "a node runs release 0.4.0 or earlier"

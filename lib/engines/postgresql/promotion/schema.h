@@ -44,6 +44,15 @@ vouch__pg_tables_grant(const struct vouch_config *config, PGconn *connection,
 		       struct vouch_deadline deadline,
 		       struct vouch_error *error);
 
+/* Returns the database and the tables' rows. The rows are null in the schema
+ * vouch, which pg_upgrade keeps. */
+extern const char vouch__pg_export_sql[];
+/* Gives those rows to the result of pg_upgrade, in a transaction of its own. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_tables_import(PGconn *connection, const char *rows,
+			struct vouch_deadline deadline,
+			struct vouch_error *error);
+
 /* On the primary, moves the records to pg_vouch if this release has started
  * every member's server, and back if an earlier release has started any. With
  * `one`, only that member is queried. An error means that the records may be
