@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Databases come, go and are renamed; vouch keeps its records in `postgres`, and a copy of them with `template1`."""
+"""Databases come, go and are renamed; vouch keeps its records in `postgres`, and a copy of them with `template0`."""
 from ordinary.dba import calmly, harmless, in_turn, psql, replayed, standbys, tool, typed, undisturbed
 from trial import Trial
 from weeks_cluster import Cluster
@@ -21,8 +21,7 @@ def postgres_recreate(c: Cluster) -> None:
     with c.on_purpose(), undisturbed(c):
         c.it.run("workload", "stop")
         tool(c, node, "pg_dump -t acked -f acked.sql postgres; dropdb --force --maintenance-db=template1 postgres; sleep 6; "
-             "psql -XAtd template1 -c '\\l' | grep -q '^postgres|' || createdb --maintenance-db=template1 postgres; "
-             "psql -Xq -v ON_ERROR_STOP=1 -f acked.sql postgres; rm acked.sql")
+             "createdb --maintenance-db=template1 postgres; psql -Xq -v ON_ERROR_STOP=1 -f acked.sql postgres; rm acked.sql")
         c.it.run("workload", "start", "--rate", "5", "--clients", "2")
 
 
@@ -65,7 +64,7 @@ TRIALS = [
                    "create database %s template template0 encoding 'SQL_ASCII' locale 'C'" % ODD[1],
                    "create database %s template template0 locale_provider icu icu_locale 'de-DE'" % ODD[2]),
           typed(*("drop database %s with (force)" % name for name in ODD))),
-    Trial("drop-schema-vouch", "Somebody tidies up, and drops the schema `vouch` that nobody knows.",
+    Trial("drop-schema-vouch", "Somebody tidies up, and drops the schema `pg_vouch` that nobody knows.",
           harmless("drop schema pg_vouch cascade")),
     Trial("truncate-all-tables", "A script for test data empties each table but the application's, vouch's among them.",
           in_turn(harmless("do $$declare t regclass; begin for t in select relid from pg_stat_user_tables where relname <> 'acked' "

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Dumps, restores and copies. A dump of the database `postgres` has vouch's records of that day in it."""
+"""Dumps, restores and copies. No dump has vouch's records."""
 import contextlib
 import typing
 

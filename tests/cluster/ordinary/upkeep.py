@@ -16,7 +16,7 @@ TRIALS = [
           on_primary("reindexdb --system postgres; reindexdb --concurrently postgres")),
     Trial("nightly-upkeep", "A nightly job clusters a table, freezes, analyzes and checks databases, and resets statistics.",
           on_primary("psql -Xqc 'cluster acked using acked_pkey' -c 'alter table acked set without cluster' postgres; "
-                     "vacuumdb -q --all --freeze --analyze; pg_amcheck --install-missing -s public -s vouch postgres; "
+                     "vacuumdb -q --all --freeze --analyze; pg_amcheck --install-missing -s public -t 'information_schema.vouch_*' postgres; "
                      "psql -Xqo /dev/null -c 'drop extension amcheck' -c 'select pg_stat_reset()' -c 'checkpoint' "
                      "-c 'select pg_switch_wal()' postgres")),
     Trial("all-tables-unlogged", "For a bulk load, a loop makes each table but the application's unlogged, vouch's among them.",
