@@ -423,7 +423,8 @@ static int is_login_refused(const struct vouch_pg_refusal *refusal)
 }
 
 /* Tries the further logins from `first` to `last` (logins.h). Returns the
- * configuration of the one that has succeeded, or NULL; free() it. */
+ * configuration of the one that has succeeded, or NULL; free() it. The server
+ * may get its new password between two attempts, so each password has two. */
 static struct vouch_config *
 others_try(const char *replication, const struct vouch_config *config,
 	   const struct vouch_member *member, int first, int last,
@@ -433,13 +434,16 @@ others_try(const char *replication, const struct vouch_config *config,
 	struct vouch_pg_refusal refusal;
 	struct vouch_config *login;
 
-	for (int i = first;
-	     i <= last && (login = vouch__pg_login_get(config, i)); i++) {
-		if (login_try(replication, login, member, &patience, connection,
-			      &refusal, VOUCH_IGNORED) == VOUCH_OK)
-			return login;
-		free(login);
-	}
+	for (int passes = first < last ? 2 : 1; passes > 0; passes--)
+		for (int i = first;
+		     i <= last && (login = vouch__pg_login_get(config, i));
+		     i++) {
+			if (login_try(replication, login, member, &patience,
+				      connection, &refusal,
+				      VOUCH_IGNORED) == VOUCH_OK)
+				return login;
+			free(login);
+		}
 	return NULL;
 }
 
