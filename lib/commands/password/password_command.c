@@ -382,7 +382,10 @@ static const struct vouch_step steps[] = {
 
 static void introduce(struct password_run *it, FILE *plan)
 {
-	(void)fprintf(plan, "vouch %s the role %s. No server is restarted.\n",
+	(void)fprintf(plan,
+		      "vouch %s the role %s. No server is restarted.\n"
+		      "Pacemaker probes the resource on the other nodes, which "
+		      "clears its fail counts there.\n",
 		      it->needs_repair ? "repairs" : "changes the password of",
 		      it->config->repl_user);
 	for (uint32_t i = 0; i < it->config->member_count; i++)
