@@ -392,6 +392,22 @@ static void a_silent_cluster_manager_is_started(void **state)
 	assert_string_equal(summary.sentences[0].text, "n1 is the primary.");
 }
 
+/* The advice holds whether or not a primary runs, but only if none is known. */
+static void a_rejected_role_is_repaired_by_one_command(void **state)
+{
+	(void)state;
+	facts.refusals[N3] = VOUCH_REFUSAL_ENTRY;
+	facts.rejects_role[N3] = 1;
+	evidence.nodes[N3].probe.condition = VOUCH_ABSENT;
+	(void)summary_text();
+	assert_string_not_equal(summary.command.text, "vouch password");
+	evidence.nodes[N1].probe.condition = VOUCH_ABSENT;
+	assert_string_equal(summary_text(), "shut-out");
+	assert_true(mentions("n3 rejects the replication role"));
+	assert_string_equal(summary.command.text, "vouch password");
+	assert_string_equal(summary.command.node, "n2");
+}
+
 /* Its clients may be served: no node reports that there is no primary. */
 static void a_primary_that_lets_vouch_in_no_more_is_not_lost(void **state)
 {
@@ -1183,6 +1199,7 @@ int main(void)
 		WITHOUT(servers_that_are_all_kept_down_name_their_cause),
 		WITHOUT(an_interrupted_new_history_is_resumed),
 		WITHOUT(all_that_replay_are_waited_for),
+		WITH(a_rejected_role_is_repaired_by_one_command),
 		WITHOUT(a_primary_that_lets_vouch_in_no_more_is_not_lost),
 		WITHOUT(a_primary_that_cannot_be_reached_is_not_lost),
 		WITHOUT(who_is_cut_off_fences_nobody),
