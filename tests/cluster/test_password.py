@@ -182,7 +182,7 @@ def test_no_primary(nodes, report, damage):
     it.sql(lost, "insert into marks values ('dump'); " + damage)
     marks = it.sql(lost, "select count(*) from marks")
     it.run("power", "off", lost)
-    it.wait_for("the node is fenced", lambda: lost in it.on(node, "stonith_admin", "--history", lost, check=False).stdout)
+    it.wait_for("the node is fenced", lambda: "OFFLINE: [ %s ]" % lost in it.on(node, "crm_mon", "-1").stdout)
     it.run("power", "on", lost)
     it.wait_for("three standbys run", lambda: all(role(it, one) == "t" for one in NODES))
     await_status(it, report, node, ADVICE % node)
