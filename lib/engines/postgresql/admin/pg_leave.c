@@ -7,6 +7,7 @@
 #include "engines/postgresql/admin/setup.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/complete/complete.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/datadir/unlogged.h"
 #include "engines/postgresql/inventory/collectors.h"
@@ -82,10 +83,13 @@ enum vouch_error_code
 vouch__pg_leave_directory(const struct vouch_config *config,
 			  struct vouch_error *error)
 {
-	static const char *const names[] = {
-		"vouch.conf",	 VOUCH_PG_SERVICE_FILE, VOUCH_PG_RESTORE_SCRIPT,
-		VOUCH_PG_REPORT, VOUCH_PG_RESERVE,	"vouch.delay"
-	};
+	static const char *const names[] = { "vouch.conf",
+					     VOUCH_PG_SERVICE_FILE,
+					     VOUCH_PG_RESTORE_SCRIPT,
+					     VOUCH_PG_REPORT,
+					     VOUCH_PG_RESERVE,
+					     "vouch.delay",
+					     VOUCH_PG_VERIFIED };
 
 	/* A node may never have got its copy. */
 	if (access(config->pgdata, F_OK) != 0)

@@ -187,11 +187,23 @@ static void returned_forget(const struct vouch_pg_search *it,
 	record->count = kept;
 }
 
+/* Returns false unless the tablespace has a link to another directory. */
+static int location_read(const struct vouch_config *config, uint32_t space,
+			 char location[VOUCH_PATH_SIZE])
+{
+	char path[PATH_ROOM];
+
+	memset(location, 0, VOUCH_PATH_SIZE);
+	return VOUCH_FITS(path, "%s/pg_tblspc/%u", config->pgdata, space) &&
+	       readlink(path, location, VOUCH_PATH_SIZE - 1) > 0 &&
+	       location[0] == '/';
+}
+
 static void record_describe(const struct vouch_pg_search *it,
 			    const struct record *record,
 			    struct vouch_missing *missing)
 {
-	char path[PATH_ROOM], location[VOUCH_PATH_SIZE] = "";
+	char location[VOUCH_PATH_SIZE];
 	const char *name = record->paths[0];
 	const uint32_t space =
 		vouch__starts_with(name, "pg_tblspc/") ? oid_after(name, 1) : 0;
@@ -200,9 +212,7 @@ static void record_describe(const struct vouch_pg_search *it,
 		return;
 	missing->may_return =
 		record->position != 0 && it->control.redo <= record->position;
-	VOUCH_PRINT(path, "%s/pg_tblspc/%u", it->config->pgdata, space);
-	if (readlink(path, location, sizeof(location) - 1) > 0 &&
-	    location[0] == '/')
+	if (location_read(it->config, space, location))
 		VOUCH_PRINT(missing->place, "%.255s", location);
 	else
 		VOUCH_PRINT(missing->place, "%.170s/%s", it->config->pgdata,
@@ -224,8 +234,8 @@ static void directory_sum(const char *path, struct checksums *sums)
 	uint64_t identity[4];
 
 	/* The check of each database covers its default tablespace. */
-	VOUCH_PRINT(marker, "%s/PG_VERSION", path);
-	if (faccessat(AT_FDCWD, marker, F_OK, AT_EACCESS) == 0)
+	if (VOUCH_FITS(marker, "%s/PG_VERSION", path) &&
+	    faccessat(AT_FDCWD, marker, F_OK, AT_EACCESS) == 0)
 		return;
 	/* After an error the zeros differ from any directory. */
 	(void)statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME | STATX_CTIME,
@@ -256,7 +266,7 @@ static int checksums_make(const struct vouch_pg_search *it, char text[32])
 		if (of.database != 0)
 			of.space = VOUCH_PG_DEFAULT_SPACE;
 		vouch__pg_locator_path(it, of, "", name);
-		VOUCH_PRINT(path, "%s/%s", it->config->pgdata, name);
+		VOUCH_PG_JOIN3(path, it->config->pgdata, "/", name);
 		directory_sum(path, &sums);
 		if (of.database != 0)
 			continue;
@@ -446,7 +456,6 @@ static void record_update(struct check *it)
 		path_record(record, gap->path);
 }
 
-/* If one of these writes fails, the next check only takes longer. */
 static void search_finish(struct check *it)
 {
 	const struct vouch_config *config = it->search.config;
@@ -457,6 +466,7 @@ static void search_finish(struct check *it)
 		tablespaces_prepare(&it->search);
 	if (!it->runs)
 		(void)checksums_make(&it->search, it->checksums);
+	/* Without this file, the next check only takes longer. */
 	(void)!vouch__pg_file_replace(config, VOUCH_PG_VERIFIED, it->checksums,
 				      VOUCH_IGNORED);
 }

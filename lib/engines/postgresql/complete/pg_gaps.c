@@ -32,17 +32,19 @@ void vouch__pg_locator_path(const struct vouch_pg_search *it,
 			    struct vouch_pg_locator of, const char *suffix,
 			    char path[VOUCH_PG_GAP_SIZE])
 {
-	path[0] = '\0';
-	if (of.space == VOUCH_PG_DEFAULT_SPACE)
-		vouch__append(path, VOUCH_PG_GAP_SIZE, "", "base");
-	else
-		vouch__append(path, VOUCH_PG_GAP_SIZE, "", "pg_tblspc/%u/%s",
-			      of.space, it->version);
+	char space[VOUCH_PG_GAP_SIZE] = "base", rest[24] = "";
+
 	if (of.database != 0)
-		vouch__append(path, VOUCH_PG_GAP_SIZE, "/", "%u", of.database);
+		VOUCH_PRINT(rest, "/%u", of.database);
 	if (of.file != 0)
-		vouch__append(path, VOUCH_PG_GAP_SIZE, "/", "%u", of.file);
-	vouch__append(path, VOUCH_PG_GAP_SIZE, "", "%s", suffix);
+		vouch__append(rest, sizeof(rest), "", "/%u", of.file);
+	/* Three OIDs, a version and a fork's name always fit. */
+	if (of.space != VOUCH_PG_DEFAULT_SPACE)
+		(void)!VOUCH_FITS(space, "pg_tblspc/%u/%s", of.space,
+				  it->version);
+	/* So does the whole path. */
+	(void)!vouch__build(path, VOUCH_PG_GAP_SIZE, NULL, "%s%s%s", space,
+			    rest, suffix);
 }
 
 static enum vouch_error_code unreadable(struct vouch_pg_search *it,
@@ -65,7 +67,7 @@ static enum vouch_error_code gap_add(struct vouch_pg_search *it,
 	it->gaps = gap;
 	gap += it->gap_count++;
 	*gap = (struct vouch_pg_gap){ .of = of };
-	VOUCH_PRINT(gap->path, "%s", name);
+	VOUCH_TRY(VOUCH_BUILD(gap->path, it->error, "%s", name));
 	for (char *end = gap->path; (end = strchr(end, '/')) != NULL;
 	     *end++ = '/') {
 		*end = '\0';
@@ -226,7 +228,7 @@ static enum vouch_error_code rows_visit(struct vouch_pg_search *it,
 
 	if (of.database != 0)
 		vouch__pg_locator_path(it, of, "", directory);
-	VOUCH_PRINT(name, "%s/pg_filenode.map", directory);
+	VOUCH_PG_JOIN(name, directory, "/pg_filenode.map");
 	map = name_open(it, name);
 	if (map < 0)
 		return errno == ENOENT ? gap_add(it, of, name)
@@ -235,7 +237,8 @@ static enum vouch_error_code rows_visit(struct vouch_pg_search *it,
 	for (uint32_t segment = 0;; segment++) {
 		VOUCH_OWNED_FD(fd) = -1;
 
-		VOUCH_PRINT(name, "%s/%u", directory, of.file);
+		VOUCH_TRY(VOUCH_BUILD(name, it->error, "%s/%u", directory,
+				      of.file));
 		if (segment > 0)
 			vouch__append(name, sizeof(name), ".", "%u", segment);
 		fd = name_open(it, name);
