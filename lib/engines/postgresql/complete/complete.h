@@ -17,5 +17,9 @@
 #define VOUCH_PG_VERIFIED "vouch.verified"
 
 VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(data_check) vouch__pg_data_check;
+/* Creates the missing locations of a stopped server's tablespaces, if they held
+ * only temporary files. Returns false unless that is shown. */
+int vouch__pg_locations_prepare(const struct vouch_config *config,
+				struct vouch_deadline deadline);
 
 #endif

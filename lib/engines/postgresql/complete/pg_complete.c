@@ -280,16 +280,22 @@ static int checksums_make(const struct vouch_pg_search *it, char text[32])
 }
 
 /* After an error the server reports the missing directory. */
+static void directory_make(const struct vouch_config *config, const char *path)
+{
+	struct stat pgdata;
+
+	if (stat(config->pgdata, &pgdata) == 0 && pgdata.st_uid == geteuid() &&
+	    mkdir(path, 0700) == 0)
+		(void)chmod(path, pgdata.st_mode & 0750);
+}
+
 static void directory_prepare(const struct vouch_config *config,
 			      const char *name)
 {
 	char path[PATH_ROOM];
-	struct stat pgdata;
 
-	if (VOUCH_FITS(path, "%s/%s", config->pgdata, name) &&
-	    stat(config->pgdata, &pgdata) == 0 && pgdata.st_uid == geteuid() &&
-	    mkdir(path, 0700) == 0)
-		(void)chmod(path, pgdata.st_mode & 0750);
+	if (VOUCH_FITS(path, "%s/%s", config->pgdata, name))
+		directory_make(config, path);
 }
 
 /* A base backup omits the contents of these too. */
@@ -304,11 +310,20 @@ static void scratch_prepare(const struct vouch_config *config)
 		directory_prepare(config, *name);
 }
 
-/* No relation is missing, so a lost tablespace had only temporary files. */
+/* No relation is missing, so a lost tablespace had only temporary files. A file
+ * system that is mounted later would hide a new location. */
 static void tablespaces_prepare(const struct vouch_pg_search *it)
 {
-	char name[VOUCH_PG_GAP_SIZE];
+	char links[PATH_ROOM], location[VOUCH_PATH_SIZE], disk[VOUCH_PATH_SIZE],
+		name[VOUCH_PG_GAP_SIZE];
 
+	VOUCH_PG_JOIN(links, it->config->pgdata, "/pg_tblspc");
+	VOUCH_EACH_ENTRY (link, links)
+		if (location_read(it->config, oid_after(link->d_name, 0),
+				  location) &&
+		    !vouch__mount_missing(location, "/etc/fstab",
+					  "/proc/self/mounts", disk))
+			directory_make(it->config, location);
 	VOUCH_EACH (one, it->listed, it->listed_count) {
 		vouch__pg_locator_path(it, *one, "", name);
 		if (one->database == 0)
@@ -543,6 +558,28 @@ enum vouch_error_code vouch__pg_data_check(const struct vouch_config *config,
 	vouch__pg_search_release(&it->search);
 	return missing->place[0] && depth != VOUCH_DATA_AT_START ? VOUCH_OK
 								 : code;
+}
+
+/* Nothing is recorded here, so any copy of a lost disk may still return. */
+int vouch__pg_locations_prepare(const struct vouch_config *config,
+				struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct check, it);
+	struct vouch_error why = { 0 };
+	int is_complete;
+
+	it->search =
+		(struct vouch_pg_search){ config, deadline, .error = &why };
+	it->depth = VOUCH_DATA_AT_START;
+	is_complete = vouch__pg_file_is_missing(config, VOUCH_PG_INCOMPLETE) &&
+		      record_read(config, VOUCH_PG_ACCEPTED, &it->accepted,
+				  &why) == VOUCH_OK &&
+		      search(it) == VOUCH_OK && it->search.listed_count > 0 &&
+		      it->search.gap_count == 0;
+	if (is_complete)
+		tablespaces_prepare(&it->search);
+	vouch__pg_search_release(&it->search);
+	return is_complete;
 }
 
 void vouch__pg_search_release(struct vouch_pg_search *search)

@@ -7,6 +7,8 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "common/file_system.h"
+#include "engines/postgresql/complete/complete.h"
 #include "engines/postgresql/datadir/datadir.h"
 #include "engines/postgresql/wal/reader.h"
 #include "engines/postgresql/wal/wal.h"
@@ -165,19 +167,45 @@ static int linked_find(const struct vouch_config *config,
 	return 0;
 }
 
+/* The same, but it creates a location that held only temporary files. If the
+ * database's user may not, the administrator has to. That needs new advice, so
+ * an earlier finding ends. */
+static int unprepared_find(const struct vouch_config *config,
+			   struct vouch_deadline deadline,
+			   struct vouch_lack *lack)
+{
+	const int was_found = lack->place[0] != '\0';
+	char disk[VOUCH_PATH_SIZE];
+
+	if (!linked_find(config, lack))
+		return 0;
+	if (!lack->is_tablespace ||
+	    vouch__mount_missing(lack->place, "/etc/fstab", "/proc/self/mounts",
+				 disk) ||
+	    !vouch__pg_locations_prepare(config, deadline))
+		return 1;
+	lack->is_new = !was_found && linked_find(config, lack);
+	return lack->is_tablespace = lack->is_new;
+}
+
 int vouch__pg_lacks(const struct vouch_config *config,
 		    struct vouch_deadline deadline, int ahead,
 		    struct vouch_lack *lack)
 {
-	if (lack->is_new && !vouch__pg_is_own_directory(config, lack->place))
+	struct vouch_lack link = { 0 };
+
+	if (lack->is_new && !vouch__pg_is_own_directory(config, lack->place)) {
+		lack->is_tablespace =
+			linked_find(config, &link) && link.is_tablespace;
 		return 1;
+	}
 	lack->is_new = lack->is_tablespace = 0;
 	if (vouch__pg_version_check(config, VOUCH_IGNORED) ==
 	    VOUCH_E_NOT_FOUND) {
 		VOUCH_COPY(lack->place, config->pgdata);
 		return 1;
 	}
-	if (linked_find(config, lack))
+	if (unprepared_find(config, deadline, lack))
 		return 1;
 	lack->is_new = ahead && ahead_find(config, deadline, lack->place);
 	if (!lack->is_new)
