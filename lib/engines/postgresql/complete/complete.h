@@ -15,7 +15,13 @@
 #define VOUCH_PG_ACCEPTED VOUCH_PG_INCOMPLETE ".accepted"
 /* The checksums of the tablespaces' directories at the last full check. */
 #define VOUCH_PG_VERIFIED "vouch.verified"
+/* The files in pg_twophase at the last check or stop. Nothing else shows that a
+ * transaction was prepared before the redo point. */
+#define VOUCH_PG_PREPARED "vouch.prepared"
+enum { VOUCH_PG_PREPARED_SIZE = 2048 };
 
+/* Adds the files that pg_twophase has now to VOUCH_PG_PREPARED. */
+void vouch__pg_prepared_add(const struct vouch_config *config);
 VOUCH_MUST_CHECK VOUCH_PG_IMPLEMENTS(data_check) vouch__pg_data_check;
 /* Creates the missing locations of a stopped server's tablespaces, if they held
  * only temporary files. Returns false unless that is shown. */

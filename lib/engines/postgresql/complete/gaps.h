@@ -10,6 +10,9 @@ enum {
 	VOUCH_PG_DEFAULT_SPACE = 1663,
 	VOUCH_PG_FIRST_USER_OID = 16384,
 	VOUCH_PG_GAP_SIZE = 80,
+	/* No tablespace has these OIDs. A state file's number is its XID. */
+	VOUCH_PG_TWO_PHASE_SPACE = 1,
+	VOUCH_PG_COMMIT_TS_SPACE = 2,
 };
 
 /* A relation's file. Without `file` it is a database's directory, and without
@@ -60,6 +63,9 @@ vouch__pg_file_expect(struct vouch_pg_search *it, struct vouch_pg_locator of,
 /* Checks the directories that every data directory has. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_directories_expect(struct vouch_pg_search *it);
+/* Checks pg_commit_ts, and the listed files in pg_twophase. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_transactions_expect(struct vouch_pg_search *it);
 /* Lists the databases and tablespaces, and checks each database's directory. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_databases_expect(struct vouch_pg_search *it, int may_query);

@@ -331,6 +331,50 @@ static void tablespaces_prepare(const struct vouch_pg_search *it)
 	}
 }
 
+/* --- Prepared transactions --- */
+
+/* Any of the files shows an emptied directory, so not all need to fit. */
+static void prepared_list(const struct vouch_config *config,
+			  char text[VOUCH_PG_PREPARED_SIZE])
+{
+	char path[PATH_ROOM];
+
+	VOUCH_PG_JOIN(path, config->pgdata, "/pg_twophase");
+	VOUCH_EACH_ENTRY (entry, path)
+		if (vouch__consists_of(entry->d_name, "0123456789ABCDEF") &&
+		    !strstr(text, entry->d_name) &&
+		    strlen(text) + strlen(entry->d_name) + 3 <
+			    VOUCH_PG_PREPARED_SIZE)
+			vouch__append(text, VOUCH_PG_PREPARED_SIZE, "", "%s\n",
+				      entry->d_name);
+}
+
+/* A full disk must not veto a node, or fail a stop. The old list stays valid.
+ */
+static void prepared_write(const struct vouch_config *config, const char *text)
+{
+	char old[VOUCH_PG_PREPARED_SIZE];
+
+	/* After an error the text is empty. */
+	(void)!vouch__pg_text_read(config, VOUCH_PG_PREPARED, old, sizeof(old),
+				   VOUCH_IGNORED);
+	/* The next check writes it again. */
+	if (strcmp(old, text) != 0)
+		(void)!vouch__pg_file_replace(config, VOUCH_PG_PREPARED, text,
+					      VOUCH_IGNORED);
+}
+
+void vouch__pg_prepared_add(const struct vouch_config *config)
+{
+	char text[VOUCH_PG_PREPARED_SIZE];
+
+	/* After an error the text is empty. */
+	(void)!vouch__pg_text_read(config, VOUCH_PG_PREPARED, text,
+				   sizeof(text), VOUCH_IGNORED);
+	prepared_list(config, text);
+	prepared_write(config, text);
+}
+
 /* --- The check --- */
 
 struct check {
@@ -408,6 +452,7 @@ static enum vouch_error_code search_once(struct check *it)
 	    ((!it->runs || search->control.state != VOUCH_PG_IN_PRODUCTION) &&
 	     vouch__pg_file_exists(config, "backup_label")))
 		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_transactions_expect(search));
 	VOUCH_TRY(vouch__pg_databases_expect(
 		search, it->runs && !vouch__pg_rejects_queries(config)));
 	has_changed = relations_plan(it);
@@ -493,6 +538,7 @@ static enum vouch_error_code check_run(struct check *it,
 	struct vouch_error *error = it->search.error;
 	const int starts = it->depth == VOUCH_DATA_AT_START && !it->runs;
 	VOUCH_LOCAL(struct record, before);
+	char prepared[VOUCH_PG_PREPARED_SIZE] = "";
 	enum vouch_error_code code;
 
 	VOUCH_TRY(record_read(config, VOUCH_PG_INCOMPLETE, before, error));
@@ -506,6 +552,7 @@ static enum vouch_error_code check_run(struct check *it,
 	if (!it->runs && before->count > 0 &&
 	    control_read(&it->search) == VOUCH_OK)
 		returned_forget(&it->search, &it->record);
+	prepared_list(config, prepared);
 	code = search(it);
 	if (code != VOUCH_OK) {
 		record_describe(&it->search, before, missing);
@@ -522,6 +569,11 @@ static enum vouch_error_code check_run(struct check *it,
 		return VOUCH_OK;
 	if (memcmp(before, &it->record, sizeof(*before)) != 0)
 		VOUCH_TRY(record_write(config, &it->record, error));
+	/* A lost file stays listed, because it may not return with the others.
+	 */
+	if (it->record.count == 0 && it->search.listed_count > 0 &&
+	    it->depth != VOUCH_DATA_QUICK)
+		prepared_write(config, prepared);
 	search_finish(it);
 	if (!starts)
 		return VOUCH_OK;

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/complete/complete.h"
 #include "engines/postgresql/complete/gaps.h"
 #include "engines/postgresql/unopened/catalogs.h"
 
@@ -119,6 +120,30 @@ enum vouch_error_code vouch__pg_directories_expect(struct vouch_pg_search *it)
 			continue;
 		VOUCH_TRY(gap_add(it, none, *name));
 		it->gaps[it->gap_count - 1].may_be_truncated = 1;
+	}
+	return VOUCH_OK;
+}
+
+/* A server that tracks commit timestamps creates their file at its start. */
+enum vouch_error_code vouch__pg_transactions_expect(struct vouch_pg_search *it)
+{
+	struct vouch_pg_locator of = { VOUCH_PG_COMMIT_TS_SPACE, 0, 0 };
+	char text[VOUCH_PG_PREPARED_SIZE], name[VOUCH_PG_GAP_SIZE], *rest;
+
+	if (it->control.tracks_commits &&
+	    vouch__pg_is_void(it->config, "pg_commit_ts"))
+		VOUCH_TRY(gap_add(it, of, "pg_commit_ts"));
+	if (vouch__pg_file_is_missing(it->config, VOUCH_PG_PREPARED))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__pg_text_read(it->config, VOUCH_PG_PREPARED, text,
+				      sizeof(text), it->error));
+	of.space = VOUCH_PG_TWO_PHASE_SPACE;
+	for (const char *file = strtok_r(text, "\n", &rest); file;
+	     file = strtok_r(NULL, "\n", &rest)) {
+		of.file = (uint32_t)strtoull(file, NULL, 16);
+		if (vouch__pg_is_undecided(it->config, of.file) &&
+		    VOUCH_FITS(name, "pg_twophase/%s", file))
+			VOUCH_TRY(path_expect(it, of, name));
 	}
 	return VOUCH_OK;
 }

@@ -10,6 +10,7 @@ enum {
 	RMGR_CLOG = 3,
 	RMGR_DATABASE = 4,
 	RMGR_MULTIXACT = 6,
+	XLOG_PARAMETERS = 0x60,
 	STORAGE_CREATE = 0x10,
 	CLOG_TRUNCATE = 0x10,
 	MULTIXACT_TRUNCATE = 0x30,
@@ -50,26 +51,41 @@ static struct vouch_pg_locator locator_take(struct vouch_pg_bytes *in)
 	return of;
 }
 
-/* A commit and an abort both list the files that they remove. */
+static void list_skip(struct vouch_pg_bytes *in, uint32_t exists, size_t size)
+{
+	if (exists)
+		(void)vouch__pg_take(in, size * vouch__pg_take_number(in, 4));
+}
+
+/* A commit and an abort both list the files that they remove. A transaction
+ * that this WAL prepares or ends needs no state file. */
 static enum vouch_error_code transaction_read(struct walk *it, uint8_t info,
 					      struct vouch_pg_bytes in)
 {
 	enum { HAS_INFO = 0x80, DATABASE = 1, SUBTRANSACTIONS = 2, FILES = 4 };
-	enum { PREPARE = 0x10, ABORT_PREPARED = 0x40 };
+	enum { INVALIDATIONS = 8, TWO_PHASE = 0x10, STATISTICS = 0x100 };
+	enum { PREPARE = 0x10, ABORT_PREPARED = 0x40, AT_PREPARED_XID = 8 };
+	struct vouch_pg_locator state = { VOUCH_PG_TWO_PHASE_SPACE, 0,
+					  vouch__pg_number_at(
+						  in, AT_PREPARED_XID, 4) };
 	uint32_t parts, count;
 
-	if (!(info & HAS_INFO) || (info & VOUCH_PG_OPERATION) == PREPARE ||
-	    (info & VOUCH_PG_OPERATION) > ABORT_PREPARED)
+	if ((info & VOUCH_PG_OPERATION) == PREPARE)
+		return excuse(it, state);
+	if (!(info & HAS_INFO) || (info & VOUCH_PG_OPERATION) > ABORT_PREPARED)
 		return VOUCH_OK;
 	(void)vouch__pg_take(&in, sizeof(int64_t));
 	parts = vouch__pg_take_number(&in, 4);
 	(void)vouch__pg_take(&in, parts & DATABASE ? 8 : 0);
-	count = parts & SUBTRANSACTIONS ? vouch__pg_take_number(&in, 4) : 0;
-	(void)vouch__pg_take(&in, 4 * (size_t)count);
+	list_skip(&in, parts & SUBTRANSACTIONS, 4);
 	count = parts & FILES ? vouch__pg_take_number(&in, 4) : 0;
 	while (count-- > 0 && !in.is_short)
 		VOUCH_TRY(excuse(it, locator_take(&in)));
-	return VOUCH_OK;
+	list_skip(&in, parts & STATISTICS,
+		  it->search->control.major->number >= 18 ? 16 : 12);
+	list_skip(&in, parts & INVALIDATIONS, 16);
+	state.file = vouch__pg_take_number(&in, 4);
+	return parts & TWO_PHASE ? excuse(it, state) : VOUCH_OK;
 }
 
 static enum vouch_error_code database_read(struct walk *it,
@@ -117,6 +133,11 @@ static enum vouch_error_code record_read(struct walk *it,
 		(head->manager == RMGR_CLOG && head->info == CLOG_TRUNCATE) ||
 		(head->manager == RMGR_MULTIXACT &&
 		 head->info == MULTIXACT_TRUNCATE);
+	/* That may turn track_commit_timestamp on or off. */
+	if (head->manager == VOUCH_PG_RMGR_XLOG &&
+	    head->info == XLOG_PARAMETERS)
+		return excuse(it, (struct vouch_pg_locator){
+					  VOUCH_PG_COMMIT_TS_SPACE, 0, 0 });
 	if (!creates && head->manager != RMGR_DATABASE &&
 	    head->manager != VOUCH_PG_RMGR_TRANSACTION)
 		return VOUCH_OK;

@@ -149,7 +149,8 @@ struct vouch_pg_control {
 	uint32_t segment_size;
 	uint32_t required[VOUCH_PG_REQUIRED];
 	uint32_t data_checksums; /* 0: off; 1: on; others: being changed */
-	int logs_hints; /* wal_log_hints of the server that wrote the WAL */
+	int logs_hints;	    /* wal_log_hints of the server that wrote the WAL */
+	int tracks_commits; /* and its track_commit_timestamp */
 };
 
 /* Pure. VOUCH_E_MALFORMED: another layout or impossible values;

@@ -103,6 +103,8 @@ enum vouch_error_code vouch__pg_control_decode(
 	control->data_checksums =
 		vouch__pg_u32(bytes + major->data_checksums_at);
 	control->logs_hints = bytes[major->required_at - sizeof(uint32_t)] != 0;
+	control->tracks_commits =
+		bytes[major->required_at + sizeof(control->required)] != 0;
 	code = values_check(control,
 			    vouch__pg_u32(bytes + major->block_size_at), error);
 	if (code != VOUCH_OK)

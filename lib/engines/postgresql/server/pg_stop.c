@@ -12,6 +12,7 @@
 
 #include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
+#include "engines/postgresql/complete/complete.h"
 #include "engines/postgresql/module/module.h"
 #include "engines/postgresql/replication/replication.h"
 #include "engines/postgresql/server/process.h"
@@ -522,6 +523,7 @@ enum vouch_error_code vouch__pg_stop(const struct vouch_config *config,
 	}
 	if (helped.asked_ms != 0 && end->clean == VOUCH_YES)
 		end->unarchived = unarchived_count(config);
+	vouch__pg_prepared_add(config);
 	return VOUCH_OK;
 }
 

@@ -86,6 +86,8 @@ struct vouch_pg_bytes vouch__pg_tuple_of(const struct vouch_pg_page *page,
 /* Returns false if the page has no room for that item. */
 int vouch__pg_tuple_put(struct vouch_pg_page *page, uint32_t item,
 			struct vouch_pg_bytes tuple);
+/* Returns true if pg_xact on disk has no outcome of that transaction yet. */
+int vouch__pg_is_undecided(const struct vouch_config *config, uint32_t xid);
 /* Returns false without memory. */
 int vouch__pg_writer_add(struct vouch_pg_catalogs *copy, uint32_t xid);
 enum vouch_answer

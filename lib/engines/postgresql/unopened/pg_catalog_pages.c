@@ -135,6 +135,13 @@ static enum status status_read(const struct vouch_config *config, uint32_t xid)
 	return byte >> 2 * (xid % PER_BYTE) & 3;
 }
 
+int vouch__pg_is_undecided(const struct vouch_config *config, uint32_t xid)
+{
+	const enum status status = status_read(config, xid);
+
+	return status == IN_PROGRESS || status == SUB_COMMITTED;
+}
+
 static const struct vouch_pg_writer *
 writer_find(const struct vouch_pg_catalogs *copy, uint32_t xid)
 {
@@ -213,10 +220,8 @@ static int writers_add(const struct vouch_config *config,
 
 		for (size_t at = 0; at <= VOUCH_PG_AT_XMAX; at += 4) {
 			const uint32_t xid = vouch__pg_number_at(tuple, at, 4);
-			const enum status status = status_read(config, xid);
 
-			if ((status == IN_PROGRESS ||
-			     status == SUB_COMMITTED) &&
+			if (vouch__pg_is_undecided(config, xid) &&
 			    !vouch__pg_writer_add(copy, xid))
 				return 0;
 		}
