@@ -158,7 +158,7 @@ static enum vouch_error_code backup_draft(const struct vouch_files *files,
 	VOUCH_TRY(vouch__pg_draft_begin(files, places, draft));
 	VOUCH_TRY(directory_fetch(files, clone, member, places, draft->pgdata));
 	VOUCH_TRY(vouch__pg_manifest_verify(&copy, 0));
-	VOUCH_TRY(vouch__pg_relations_verify(&copy, 0));
+	VOUCH_TRY(vouch__pg_relations_verify(&copy));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", files->error));
 	return vouch__pg_draft_finish(files, places);
 }

@@ -321,7 +321,7 @@ vouch__pg_rewind_draft(const struct vouch_config *config,
 	VOUCH_TRY(program_run(draft, member, deadline, report, error));
 	VOUCH_TRY(checksums_check(draft, &before, error));
 	VOUCH_TRY(vouch__pg_relations_verify(
-		VOUCH_FILES(draft, deadline, error), 1));
+		VOUCH_FILES(draft, deadline, error)));
 	VOUCH_TRY(vouch__pg_file_ensure(draft, "standby.signal", error));
 	return vouch__pg_draft_finish(&files, places);
 }

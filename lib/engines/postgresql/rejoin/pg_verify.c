@@ -179,21 +179,20 @@ static enum vouch_error_code gap_report(const struct vouch_pg_search *search,
 }
 
 /* The WAL creates or removes the files that DDL has changed during the copy.
- * pg_rewind leaves exactly the primary's files, so a rewind whose WAL is only
- * in the archive lacks none but those. */
+ * If that WAL is only in the archive, a missing file stays unexplained. */
 enum vouch_error_code
-vouch__pg_relations_verify(const struct vouch_files *files, int is_rewound)
+vouch__pg_relations_verify(const struct vouch_files *files)
 {
 	VOUCH_PG_SEARCH(search);
-	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__pg_clone_search(
 		files, vouch__pg_label_start(files->config), &search));
 	if (search.gap_count == 0)
 		return VOUCH_OK;
-	code = vouch__pg_gaps_replay(&search);
-	if (code != VOUCH_OK)
-		return code == VOUCH_E_CONFLICT && is_rewound ? VOUCH_OK : code;
+	if (vouch__pg_gaps_replay(&search) != VOUCH_OK)
+		return vouch__error_prefix(files->error,
+					   "could not find out why files are "
+					   "missing in the new data directory");
 	return search.gap_count == 0 ? VOUCH_OK
 				     : gap_report(&search, search.gaps);
 }
@@ -223,5 +222,5 @@ enum vouch_error_code vouch__pg_replay_verify(const struct vouch_files *files,
 		if (code == VOUCH_OK || (gap->is_old && gap->of.file != 0 &&
 					 relation_exists(before, gap)))
 			return gap_report(before, gap);
-	return vouch__pg_relations_verify(files, 0);
+	return vouch__pg_relations_verify(files);
 }

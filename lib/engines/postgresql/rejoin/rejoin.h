@@ -134,7 +134,7 @@ vouch__pg_manifest_verify(const struct vouch_files *files, int is_restored);
 /* Fails unless the draft has the file of every permanent relation, or its WAL
  * will create or remove that file. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_relations_verify(const struct vouch_files *files, int is_rewound);
+vouch__pg_relations_verify(const struct vouch_files *files);
 /* The same after a replay. `before` has the gaps from before that replay. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_replay_verify(const struct vouch_files *files,
