@@ -90,7 +90,8 @@ vouch__pg_leave_directory(const struct vouch_config *config,
 					     VOUCH_PG_RESERVE,
 					     "vouch.delay",
 					     VOUCH_PG_VERIFIED,
-					     VOUCH_PG_PREPARED };
+					     VOUCH_PG_PREPARED,
+					     VOUCH_PG_CHECKSUMS };
 
 	/* A node may never have got its copy. */
 	if (access(config->pgdata, F_OK) != 0)

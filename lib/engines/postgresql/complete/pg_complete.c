@@ -575,6 +575,10 @@ static enum vouch_error_code check_run(struct check *it,
 	    it->depth != VOUCH_DATA_QUICK)
 		prepared_write(config, prepared);
 	search_finish(it);
+	/* An adopted server was not started by vouch. */
+	if (it->depth == VOUCH_DATA_THOROUGH)
+		VOUCH_TRY(vouch__pg_checksums_note(config, &it->search.control,
+						   error));
 	if (!starts)
 		return VOUCH_OK;
 	scratch_prepare(config);

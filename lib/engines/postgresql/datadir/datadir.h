@@ -166,6 +166,16 @@ uint32_t vouch__pg_control_timeline(const struct vouch_pg_control *control);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_future_states_remove(const struct vouch_config *config,
 			       struct vouch_error *error);
+/* pg_checksums leaves no trace, so this file has a WAL position since which
+ * the server has always run with data checksums. */
+#define VOUCH_PG_CHECKSUMS "vouch.checksums"
+/* Call this before each start. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_checksums_note(const struct vouch_config *config,
+			 const struct vouch_pg_control *control,
+			 struct vouch_error *error);
+/* Returns that position, or UINT64_MAX. */
+uint64_t vouch__pg_checksums_since(const struct vouch_config *config);
 /* Returns true after a clean shutdown, as a primary or as a standby. */
 int vouch__pg_is_shut_down(enum vouch_pg_state state);
 /* VOUCH_E_NOT_FOUND when there is no data directory. */

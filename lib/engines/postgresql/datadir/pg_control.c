@@ -152,6 +152,43 @@ enum vouch_error_code vouch__pg_control_read(const struct vouch_config *config,
 	}
 }
 
+uint64_t vouch__pg_checksums_since(const struct vouch_config *config)
+{
+	char text[24], *end = text;
+	const uint64_t lsn =
+		vouch__pg_text_read(config, VOUCH_PG_CHECKSUMS, text,
+				    sizeof(text), VOUCH_IGNORED) == VOUCH_OK
+			? strtoull(text, &end, 16)
+			: 0;
+
+	return lsn != 0 && *end == '\n' ? lsn : UINT64_MAX;
+}
+
+/* pg_checksums needs a clean shutdown, so it ran no later than this position.
+ */
+enum vouch_error_code
+vouch__pg_checksums_note(const struct vouch_config *config,
+			 const struct vouch_pg_control *control,
+			 struct vouch_error *error)
+{
+	char text[24];
+
+	if (control->data_checksums != 1)
+		return vouch__pg_file_is_missing(config, VOUCH_PG_CHECKSUMS)
+			       ? VOUCH_OK
+			       : vouch__pg_file_remove(
+					 config, VOUCH_PG_CHECKSUMS, error);
+	VOUCH_PRINT(text, "%" PRIX64 "\n",
+		    control->min_recovery_point > control->checkpoint
+			    ? control->min_recovery_point
+			    : control->checkpoint);
+	/* Without the file, a rejoin only takes a base backup. */
+	if (vouch__pg_checksums_since(config) == UINT64_MAX)
+		(void)!vouch__pg_file_replace(config, VOUCH_PG_CHECKSUMS, text,
+					      VOUCH_IGNORED);
+	return VOUCH_OK;
+}
+
 /* --- Major versions --- */
 
 static const struct vouch_pg_major majors[] = {

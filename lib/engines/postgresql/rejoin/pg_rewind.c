@@ -5,9 +5,6 @@
  * diverged WAL is not needed, and that nobody starts a server on the
  * directory.
  */
-#include <sys/stat.h>
-
-#include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/client/logins.h"
 #include "engines/postgresql/datadir/datadir.h"
@@ -328,12 +325,7 @@ vouch__pg_rewind_draft(const struct vouch_config *config,
 
 /* --- Whether a rewind is possible --- */
 
-enum {
-	XLOG_CHECKPOINT = 0x10,
-	XLOG_PARAMETERS = 0x60,
-	HINTS_AT = 24,
-	YEAR_2000 = 946684800
-};
+enum { XLOG_CHECKPOINT = 0x10, XLOG_PARAMETERS = 0x60, HINTS_AT = 24 };
 
 static const char source_sql[] =
 	"SELECT current_setting('data_checksums'),"
@@ -399,11 +391,9 @@ static enum vouch_error_code source_wal_check(const struct vouch_files *files,
 }
 
 struct hints {
-	int are_logged; /* as far as is known */
-	int has_ended; /* a transaction, under a setting that no record shows */
-	int is_recorded;
-	int64_t first_end; /* of a transaction, in seconds since 1970; 0: none
-			    */
+	int are_logged;	 /* as far as is known */
+	int has_ended;	 /* a transaction */
+	int is_recorded; /* the setting, by a record */
 };
 
 /* A record of changed parameters has the new wal_log_hints, but not the old
@@ -416,20 +406,15 @@ static enum vouch_error_code hints_visit(void *data,
 	struct hints *hints = data;
 
 	(void)error;
-	if (hints->first_end == 0 && vouch__pg_record_is_commit(record) &&
-	    decoded->main.left >= sizeof(int64_t))
-		hints->first_end =
-			(int64_t)vouch__pg_u64(decoded->main.at) / 1000000 +
-			YEAR_2000;
-	if (record->manager == VOUCH_PG_RMGR_TRANSACTION && !hints->is_recorded)
+	if (record->manager == VOUCH_PG_RMGR_TRANSACTION)
 		hints->has_ended = 1;
 	if (record->manager != VOUCH_PG_RMGR_XLOG ||
 	    record->info != XLOG_PARAMETERS)
 		return VOUCH_OK;
-	hints->is_recorded = 1;
-	if (hints->has_ended ||
+	if ((hints->has_ended && !hints->is_recorded) ||
 	    !vouch__pg_number_at(decoded->main, HINTS_AT, 1))
 		hints->are_logged = 0;
+	hints->is_recorded = 1;
 	return VOUCH_OK;
 }
 
@@ -461,23 +446,6 @@ target_wal_read(const struct vouch_files *files,
 	return VOUCH_OK;
 }
 
-/* pg_checksums leaves no trace in the WAL, but writes every file that has a
- * page. Some shared catalog is otherwise as old as the data directory. */
-static int are_checksums_older(const struct vouch_config *config, int64_t time)
-{
-	char global[PATH_ROOM], path[PATH_MAX];
-	struct stat seen;
-
-	VOUCH_PG_JOIN(global, config->pgdata, "/global");
-	VOUCH_EACH_ENTRY (entry, global)
-		if (vouch__consists_of(entry->d_name, "0123456789") &&
-		    VOUCH_FITS(path, "%s/%s", global, entry->d_name) &&
-		    stat(path, &seen) == 0 && seen.st_size > 0 &&
-		    seen.st_mtime <= time)
-			return 1;
-	return time == 0;
-}
-
 /* pg_rewind finds a changed page only in this node's WAL, so hint bits must
  * have been logged ever since the fork. A standby sets them by its own
  * wal_log_hints, and its pg_control has that of its primary. */
@@ -498,7 +466,8 @@ target_check(const struct vouch_files *files,
 					   "could not read this node's WAL "
 					   "since the last common checkpoint");
 	if ((control->data_checksums != 0 &&
-	     are_checksums_older(files->config, hints.first_end)) ||
+	     (!hints.has_ended ||
+	      vouch__pg_checksums_since(files->config) <= fork_lsn)) ||
 	    (hints.are_logged &&
 	     vouch__pg_configured_ask(files->config, "wal_log_hints",
 				      files->deadline, setting,

@@ -368,6 +368,7 @@ directory_prepare(const struct vouch_config *config,
 	VOUCH_TRY(vouch__pg_control_read(config, &control, error));
 	VOUCH_TRY(vacancy_wait(config, deadline, error));
 	VOUCH_TRY(vouch__pg_future_states_remove(config, error));
+	VOUCH_TRY(vouch__pg_checksums_note(config, &control, error));
 	vouch__pg_reserve_adjust(config);
 	return files_prepare(config, settings, start, deadline, error);
 }
