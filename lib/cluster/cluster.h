@@ -327,6 +327,10 @@ struct vouch_resource_state {
  * told it; in a worker's hands, so of a fixed size. A text that was too long is
  * empty: it was told, and says nothing. */
 enum { VOUCH_NOTES_SIZE = 8192 };
+/* Pacemaker reads this promotion score as minus infinity too. A constraint of
+ * the readers' address compares its text. */
+#define VOUCH_SCORE_NO_READERS (-1000001)
+#define VOUCH_SCORE_NO_READERS_TEXT "-1000001"
 /* The kinds of report_set(): records/peers/ and standby/readiness.h. */
 #define VOUCH_DISCONNECTED "disconnected"
 #define VOUCH_POSITIONS "positions"

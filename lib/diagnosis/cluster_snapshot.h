@@ -76,6 +76,7 @@ struct look {
 	char server[VOUCH_TEXT_SIZE]; /* why it answers nobody, while it runs */
 	char waiting[VOUCH_TEXT_SIZE]; /* "" when no commit waits too long */
 	struct vouch_receiver receiver;
+	int lacks_files;    /* a standby is not known to have all its files */
 	int awaits_primary; /* a standby lacks nothing but a primary */
 
 	/* The members, by the configuration. */

@@ -635,6 +635,7 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 		vouch__deadline_in(call->timeout_ms);
 	struct vouch_context context = { .progress = NULL };
 	struct vouch_config *config = &call->config;
+	struct vouch_missing missing;
 	enum vouch_error_code code;
 
 	snapshot->config = config;
@@ -654,6 +655,15 @@ enum vouch_error_code snapshot_take(struct vouch_call *call,
 		code = attempts_query(&context, deadline, snapshot, error);
 	else if (code == VOUCH_OK)
 		server_query(&context, deadline, snapshot);
+	if (wanted & SNAPSHOT_READERS &&
+	    snapshot->local.state == VOUCH_RUN_STANDBY)
+		snapshot->lacks_files =
+			vouch__missing_find(&context, VOUCH_DATA_RECORDED,
+					    deadline, &missing,
+					    VOUCH_IGNORED) != VOUCH_OK ||
+			missing.place[0] != '\0';
+	if (snapshot->lacks_files)
+		wanted = 0;
 	if (wanted & SNAPSHOT_READERS &&
 	    snapshot->local.state == VOUCH_RUN_STANDBY &&
 	    !snapshot->local.module.holds_reads)

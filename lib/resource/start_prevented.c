@@ -93,7 +93,7 @@ static int keep(struct agent *agent, struct vouch_context *context,
 	down->condition = VOUCH_PRESENT;
 	if (!AGENT_WARN(vouch__down_write(&agent->config, down, &warning)))
 		return 0;
-	vouch__score_bar(context, agent->deadline);
+	vouch__score_bar_down(context, agent->deadline);
 	vouch__peer_positions_tell(context, agent->deadline);
 	reason_say(down);
 	return 1;

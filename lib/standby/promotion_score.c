@@ -54,10 +54,10 @@ static int score_set(struct vouch_context *context,
 
 	if (!context->cluster)
 		return 0;
-	if (!remove && score > 0 &&
-	    (vouch__site_bars(context, deadline) ||
-	     (score != SCORE_PRIMARY &&
-	      vouch__is_incomplete(context, deadline))))
+	if (!remove && score != SCORE_PRIMARY &&
+	    vouch__is_incomplete(context, deadline))
+		score = VOUCH_SCORE_NO_READERS;
+	if (!remove && score > 0 && vouch__site_bars(context, deadline))
 		score = SCORE_REFUSED;
 	if (VOUCH_MANAGER(context, score_set, deadline, score, remove,
 			  &error) == VOUCH_OK)
@@ -92,6 +92,12 @@ void vouch__score_bar(struct vouch_context *context,
 		      struct vouch_deadline deadline)
 {
 	(void)score_set(context, deadline, SCORE_REFUSED, 0);
+}
+
+void vouch__score_bar_down(struct vouch_context *context,
+			   struct vouch_deadline deadline)
+{
+	(void)score_set(context, deadline, VOUCH_SCORE_NO_READERS, 0);
 }
 
 int vouch__score_resign(struct vouch_context *context,
@@ -429,7 +435,7 @@ static int is_without_score(struct vouch_context *context,
 	/* The score of a veto outlasts a record that was removed. */
 	return own.online == VOUCH_YES &&
 	       (own.score == 0 ||
-		(own.score == SCORE_REFUSED &&
+		(own.score <= SCORE_REFUSED &&
 		 vouch__state_is_there(context->config, VOUCH_FILE_REFUSAL) ==
 			 VOUCH_NO)) &&
 	       own.operations.last_result == VOUCH_RESULT_OK;

@@ -115,6 +115,9 @@ void vouch__score_withdraw(struct vouch_context *context,
 /* Forbids the promotion of this node, whatever the constraints prefer. */
 void vouch__score_bar(struct vouch_context *context,
 		      struct vouch_deadline deadline);
+/* The same for a server that is down, so that it gets no readers either. */
+void vouch__score_bar_down(struct vouch_context *context,
+			   struct vouch_deadline deadline);
 /* Returns true if this node was granted the newest valid epoch. */
 int vouch__is_last_holder(struct vouch_context *context,
 			  struct vouch_deadline deadline,

@@ -542,7 +542,8 @@ int detect_local_replica(struct detection *it)
 {
 	return it->snapshot->local.state == VOUCH_RUN_STANDBY &&
 	       it->snapshot->local.receiving == VOUCH_YES &&
-	       !it->snapshot->local.module.holds_reads;
+	       !it->snapshot->local.module.holds_reads &&
+	       !it->snapshot->lacks_files;
 }
 
 int detect_local_standby(struct detection *it)
@@ -550,6 +551,9 @@ int detect_local_standby(struct detection *it)
 	if (it->snapshot->local.module.holds_reads)
 		health_reason(it, "queries wait, because this node may have "
 				  "commits that are not replicated");
+	else if (it->snapshot->lacks_files)
+		health_reason(it, "data files are missing, so queries may "
+				  "fail or miss rows");
 	return it->snapshot->local.state == VOUCH_RUN_STANDBY;
 }
 

@@ -322,16 +322,23 @@ static xmlNode *location_add(xmlNode *constraints, const char *id,
 }
 
 /* A colocation would accept a diverged standby, which runs but refuses readers.
- * Only a server that accepts them has a promotion score. */
+ * Such a server has no promotion score. One that is down or lacks files has a
+ * score of its own. */
 static void readers_place(const struct edit *it, xmlNode *constraints,
 			  const char *id)
 {
 	char score[VOUCH_NAME_SIZE + 8];
-	xmlNode *standby;
+	xmlNode *rule, *unfit, *standby;
 
 	VOUCH_PRINT(score, "master-%s", it->name);
-	(void)rule_add(location_add(constraints, id, "placed"), "-INFINITY",
-		       score, "not_defined");
+	unfit = rule_add(location_add(constraints, id, "placed"), "-INFINITY",
+			 score, "not_defined");
+	rule = unfit ? unfit->parent : NULL;
+	set(rule, "boolean-op", "or");
+	unfit = element(rule, "expression", "vouch-%s-placed-unfit", id);
+	set(unfit, "attribute", score);
+	set(unfit, "operation", "eq");
+	set(unfit, "value", VOUCH_SCORE_NO_READERS_TEXT);
 	standby = rule_add(location_add(constraints, id, "standby"), "1000",
 			   score, "ne");
 	set(standby, "value", "2000"); /* SCORE_PRIMARY */

@@ -185,7 +185,7 @@ enum vouch_error_code vouch__pacemaker_score_set(struct vouch_cluster *cluster,
 	};
 	struct score seen;
 
-	if (!remove && (score < -SCORE_MAX || score > SCORE_MAX))
+	if (!remove && (score < VOUCH_SCORE_NO_READERS || score > SCORE_MAX))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"a promotion score must not exceed %d",
 					SCORE_MAX);
