@@ -199,7 +199,7 @@ struct vouch_stretch {
  * provide. */
 struct vouch_lack {
 	char place[VOUCH_PATH_SIZE]; /* "": there is none */
-	int is_new; /* to be made; else its disk is to be mounted */
+	int is_new;	   /* to be made; else its disk is to be mounted */
 	int is_tablespace; /* replay works until it needs that directory */
 };
 
@@ -214,7 +214,8 @@ enum vouch_data_check {
 /* The first place in which a data directory lacks files. */
 struct vouch_missing {
 	char place[VOUCH_TEXT_SIZE]; /* "": it is complete */
-	int may_return; /* with the lost disk, a restart would complete it */
+	int may_return;	 /* with the lost disk, a restart would complete it */
+	int is_tolerant; /* the server was started to ignore missing pages */
 };
 
 /* A line for people while something takes its time. */

@@ -138,13 +138,25 @@ static int hides_contract(const struct agent_run *run)
 	       engine->contract_given(run->config, VOUCH_IGNORED) != VOUCH_YES;
 }
 
-int fact_module_needs_restart(const struct agent_run *run)
+/* The missing files were dropped since the start, or their loss was accepted.
+ */
+static int is_needlessly_tolerant(const struct agent_run *run)
+{
+	struct vouch_missing missing;
+
+	return vouch__missing_find(run->context, VOUCH_DATA_RECORDED,
+				   run->agent->deadline, &missing,
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       missing.is_tolerant && missing.place[0] == '\0';
+}
+
+int fact_needs_restart(const struct agent_run *run)
 {
 	struct vouch_terms current;
 
 	return (agent_loads_module(run) &&
 		(has_other_contract(run, &current) || hides_contract(run))) ||
-	       could_load_module(run);
+	       could_load_module(run) || is_needlessly_tolerant(run);
 }
 
 /* The standby was just restarted, or its module had the contract already. */

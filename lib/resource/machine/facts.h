@@ -69,7 +69,7 @@
 	FACT(has_active_module) \
 	FACT(has_old_settings) \
 	FACT(lacks_contract) \
-	FACT(module_needs_restart) \
+	FACT(needs_restart) \
 	FACT(writes_without_contract) \
 	/* a start or a stop */ \
 	IS(is_rejoining, agent_is_rejoining(run->agent)) \

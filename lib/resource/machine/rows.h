@@ -205,8 +205,8 @@ ROW(715, PROMOTE, PRIMARY, IF(holds_authority), none, SAME, END)
 RUN(PROMOTE, ANY, promotion_begin)
 LOG(722, PROMOTE, STANDBYS, IF(loads_module, contract_is_outdated, has_active_module), contract_adopt, SAME, NEXT,
     "the contract has changed, so this standby applies the new contract before its promotion (P6-S1)")
-LOG(723, PROMOTE, STANDBYS, IF(module_needs_restart), candidate_restart, SAME, NEXT,
-    "the server module is not loaded, or has not applied the new contract, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
+LOG(723, PROMOTE, STANDBYS, IF(needs_restart), candidate_restart, SAME, NEXT,
+    "this standby lacks the server module or the new contract, or ignores invalid pages, so it will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
 /* The old settings would lower k again without an announcement. */
 LOG(725, PROMOTE, ANY, IF(-is_guarded, -contract_is_settled, contract_was_raised), candidate_restart, SAME, NEXT,
     "the contract was raised, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))

@@ -13,6 +13,8 @@
 #define VOUCH_PG_INCOMPLETE "vouch.incomplete"
 /* An administrator accepts the loss by giving VOUCH_PG_INCOMPLETE this name. */
 #define VOUCH_PG_ACCEPTED VOUCH_PG_INCOMPLETE ".accepted"
+/* A failover may need the WAL of a standby that lacks files. */
+#define VOUCH_PG_TOLERANCE "ignore_invalid_pages=on"
 /* The checksums of the tablespaces' directories at the last full check. */
 #define VOUCH_PG_VERIFIED "vouch.verified"
 /* The files in pg_twophase at the last check or stop. Nothing else shows that a

@@ -531,6 +531,16 @@ static void search_finish(struct check *it)
 				      VOUCH_IGNORED);
 }
 
+/* The argument comes before the long ones. */
+static int is_tolerant(const struct vouch_config *config)
+{
+	char text[8 * VOUCH_PATH_SIZE];
+
+	return vouch__pg_text_read(config, "postmaster.opts", text,
+				   sizeof(text), VOUCH_IGNORED) == VOUCH_OK &&
+	       strstr(text, "\"" VOUCH_PG_TOLERANCE "\"");
+}
+
 static enum vouch_error_code check_run(struct check *it,
 				       struct vouch_missing *missing)
 {
@@ -544,6 +554,7 @@ static enum vouch_error_code check_run(struct check *it,
 	VOUCH_TRY(record_read(config, VOUCH_PG_INCOMPLETE, before, error));
 	if (it->depth == VOUCH_DATA_RECORDED) {
 		record_describe(&it->search, before, missing);
+		missing->is_tolerant = is_tolerant(config);
 		return VOUCH_OK;
 	}
 	VOUCH_TRY(vouch__pg_version_check(config, error));

@@ -212,10 +212,9 @@ static void arguments_make(const struct vouch_config *config,
 	vouch__pg_argument_add(arguments, "-c");
 	vouch__pg_argument_add(arguments, "restore_command=%s",
 			       VOUCH_PG_RESTORE_COMMAND);
-	/* Such a standby is never promoted, but a failover may need its WAL. */
 	if (vouch__pg_file_exists(config, VOUCH_PG_INCOMPLETE)) {
 		vouch__pg_argument_add(arguments, "-c");
-		vouch__pg_argument_add(arguments, "ignore_invalid_pages=on");
+		vouch__pg_argument_add(arguments, VOUCH_PG_TOLERANCE);
 	}
 	vouch__pg_sync_method_add(config, arguments);
 	VOUCH_EACH (setting, settings->list, settings->count) {
