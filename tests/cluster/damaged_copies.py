@@ -5,7 +5,7 @@ import pathlib
 import threading
 
 from cloning import refuses_rewind
-from diverging import back_up, configure, data, diverge, diverged, fill, follows, rejoin, state_of, until
+from diverging import back_up, configure, data, directory, diverge, diverged, fill, follows, forget_wal, rejoin, state_of, until
 from labtest import PG_BIN
 from local_members import servers
 
@@ -115,4 +115,37 @@ def hint_bits(report):
             refuses_rewind(report, it, "with checksums that were enabled after the divergence", "ever since the divergence")
 
 
-CASES = {"damaged-backups": damaged_backups, "damaged-sources": damaged_sources, "concurrent-ddl": concurrent_ddl, "hint-bits": hint_bits}
+def checksums_again(report):
+    """From version 15 on, pg_checksums writes no page whose checksum is still right. So the files stay old."""
+    def checksums(option, node):
+        it.agent(node, "stop")
+        it.postgres(PG_BIN + "pg_checksums", option, "--no-sync", "-D", data(it, node))
+
+    with servers(2, 1, "--data-checksums", "--wal-segsize=1") as it:
+        checksums("--disable", "n1")
+        it.agent("n1", "start")
+        it.agent("n1", "promote")
+        it.lead()
+        fill(it)
+        diverge(it)
+        it.agent("n1", "start")
+        checksums("--enable", "n1")
+        refuses_rewind(report, it, "with checksums that were off at the divergence", "ever since the divergence")
+
+
+def rewind_from_archive(report):
+    """Only the archive has the WAL that could explain a missing file."""
+    with diverged(2) as it:
+        archive, large = directory(it, "archive"), file_of(it, "large")
+        it.postgres("sh", "-c", 'cp "$0"/pg_wal/0* "$1"', data(it, "n2"), archive)
+        with open(data(it) + "/postgresql.auto.conf", "a", encoding="utf-8") as out:
+            out.write("restore_command = 'cp %s/%%f %%p'\n" % archive)
+        forget_wal(it)
+        os.remove(data(it, "n2") + "/" + large)
+        code, said = rejoin(it, "--method=rewind")
+        report.check("a rewind with an unexplained gap replaces nothing", code != 0 and "why files are missing" in said and
+                     os.path.exists(data(it) + "/" + large), said)
+
+
+CASES = {"checksums-again": checksums_again, "rewind-from-archive": rewind_from_archive,
+         "damaged-backups": damaged_backups, "damaged-sources": damaged_sources, "concurrent-ddl": concurrent_ddl, "hint-bits": hint_bits}
