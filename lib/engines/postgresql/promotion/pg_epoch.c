@@ -316,6 +316,30 @@ static int is_restored(const struct vouch_config *config, PGconn *connection,
 	       is_whole;
 }
 
+/* A dump includes the schema vouch. As in release 0.4.0, a repair leaves one
+ * minute in which a failed restore can be repeated. */
+static enum vouch_error_code repair_check(PGconn *connection,
+					  struct vouch_deadline deadline,
+					  struct vouch_error *error)
+{
+	static const char sql[] =
+		"SELECT EXISTS (SELECT FROM pg_namespace, generate_series(0, "
+		"60) ago"
+		" WHERE nspowner = 10 AND starts_with(nspname, to_char(now() "
+		"AT TIME ZONE 'UTC'"
+		" - ago * interval '1 s', "
+		"'\"vouch_until_\"YYYYMMDD_HH24MISS')))";
+	int is_former;
+
+	VOUCH_TRY(vouch__pg_is_former(connection, deadline, &is_former, error));
+	if (is_former && vouch__pg_select_answer(connection, sql, deadline,
+						 error) == VOUCH_YES)
+		return vouch__error_set(error, VOUCH_E_BUSY,
+					"vouch replaces the schema vouch at "
+					"most once a minute");
+	return VOUCH_OK;
+}
+
 /* Returns true if the tables exist but accept no row, or have a later epoch
  * than this WAL has. The transaction is then rolled back. */
 static int is_in_the_way(const struct vouch_config *config, PGconn *connection,
@@ -494,11 +518,15 @@ enum vouch_error_code vouch__pg_epoch_write(const struct vouch_config *config,
 		return VOUCH_NO_MEMORY(error);
 	VOUCH_TRY(vouch__pg_ask_local(config, deadline, &connection, NULL,
 				      error));
-	code = why == VOUCH_EPOCH_AGAIN && is_restored(config, connection,
-						       epoch, deadline, &is_new)
-		       ? VOUCH_OK
-		       : rows_write(config, connection, epoch, members, why,
-				    deadline, &is_new, error);
+	if (why == VOUCH_EPOCH_AGAIN &&
+	    is_restored(config, connection, epoch, deadline, &is_new)) {
+		code = VOUCH_OK;
+	} else {
+		if (why == VOUCH_EPOCH_AGAIN)
+			VOUCH_TRY(repair_check(connection, deadline, error));
+		code = rows_write(config, connection, epoch, members, why,
+				  deadline, &is_new, error);
+	}
 	if (code == VOUCH_E_LIMIT && why == VOUCH_EPOCH_PROMOTED)
 		return single_user_write(config, connection, epoch, members,
 					 deadline, error);
