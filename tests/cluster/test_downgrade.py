@@ -7,6 +7,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import anew  # noqa: E402
 import releases  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from leaving import SHELL  # noqa: E402
@@ -14,6 +15,9 @@ from manual import commands  # noqa: E402
 from rolling import NODES, admitted, failover, is_stopped, power_cut, standby, switch_over, verified  # noqa: E402
 from standbys import everybody_counts  # noqa: E402
 from witnessing import roles, stores_grants  # noqa: E402
+
+EPOCHS = "select string_agg(e::text, ' ' order by epoch) from pg_vouch.epoch e"
+SCHEMAS = "select string_agg(nspname, ' ') from pg_namespace where nspname ~ 'vouch'"
 
 
 def is_here(release):
@@ -44,6 +48,30 @@ def downgraded(report, release=releases.LAST):
             downgrade(report, it, node, release)
         power_cut(report, it, "back on the former release")
         verified(report, it, "downgrade")
+
+
+def previous(report, release=releases.PREVIOUS):
+    """Release 0.4.0 reads the records in the schema vouch. After one standby, the other nodes are downgraded at once."""
+    if not is_here(release):
+        return
+    former = releases.stage(release)
+    with lab("dp", "--frugal", "--unlink-agents", "--server-module", "on") as it:
+        it.run("workload", "start", "--rate", "5")
+        switch_over(it, "n2")
+        rows = it.sql("n2", EPOCHS)
+        downgrade(report, it, "n3", release)
+        admitted(it)
+        report.check("previous: the records are in the schema vouch when n3 can take over",
+                     it.sql("n2", EPOCHS.replace("pg_vouch", "vouch")) == rows, it.sql("n2", SCHEMAS))
+        anew.disable(it)
+        for node in ("n1", "n2"):
+            it.run("stage", node, former)
+        it.on("n1", "crm_resource", "-r", "pgsql-clone", "--meta", "-d", "target-role")
+        it.wait_for("all stream", it.all_stream)
+        admitted(it)
+        report.check("previous: only the schema vouch is left", it.sql(it.promoted(), SCHEMAS) == "vouch", it.sql(it.promoted(), SCHEMAS))
+        power_cut(report, it, "back on 0.4.0")
+        verified(report, it, "previous")
 
 
 def before_majority(report, release=releases.WITHOUT_MAJORITY):
@@ -95,4 +123,4 @@ def interrupted(report, release=releases.WITHOUT_MAJORITY):
 
 if __name__ == "__main__":
     sys.exit(main({"downgraded": downgraded, "before-receipts": lambda report: downgraded(report, releases.WITHOUT_RECEIPTS),
-                   "before-majority": before_majority, "interrupted": interrupted}))
+                   "previous": previous, "before-majority": before_majority, "interrupted": interrupted}))
