@@ -138,8 +138,9 @@ def rewind_from_archive(report):
     with diverged(2) as it:
         archive, large = directory(it, "archive"), file_of(it, "large")
         it.postgres("sh", "-c", 'cp "$0"/pg_wal/0* "$1"', data(it, "n2"), archive)
-        with open(data(it) + "/postgresql.auto.conf", "a", encoding="utf-8") as out:
-            out.write("restore_command = 'cp %s/%%f %%p'\n" % archive)
+        for node in it.names:
+            with open(data(it, node) + "/postgresql.auto.conf", "a", encoding="utf-8") as out:
+                out.write("restore_command = 'cp %s/%%f %%p'\n" % archive)
         forget_wal(it)
         os.remove(data(it, "n2") + "/" + large)
         code, said = rejoin(it, "--method=rewind")
