@@ -2,8 +2,6 @@
 /* This file extends a command's wait while Pacemaker makes progress. */
 #include "commands/progress_wait.h"
 
-#include <time.h>
-
 enum {
 	CHECKS_PER_LIMIT = 4,
 	LIMITS_MAX = 10,
@@ -75,7 +73,8 @@ int vouch__pacemaker_is_busy(const struct vouch_context *context)
 
 	return resource_read(context, state) &&
 	       (state->is_pending ||
-		llabs((int64_t)state->done_s - time(NULL)) < BETWEEN_ACTIONS_S);
+		llabs((int64_t)state->done_s - vouch__clock_ms() / 1000) <
+			BETWEEN_ACTIONS_S);
 }
 
 /* A promotion is complete once the row of its epoch is in the WAL. */
