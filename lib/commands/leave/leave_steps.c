@@ -404,8 +404,8 @@ static int database_is_due(struct leave *it, char *text)
 	return it->is_primary &&
 	       vouch__step_due(
 		       text,
-		       "drop the schema pg_vouch, vouch's replication slots, and "
-		       "the roles that 'vouch setup' created; revoke the "
+		       "drop the schema pg_vouch, vouch's replication slots, "
+		       "and the roles that 'vouch setup' created; revoke the "
 		       "privileges for pg_rewind from role %s",
 		       it->config->repl_user);
 }

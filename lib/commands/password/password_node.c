@@ -56,8 +56,9 @@ static enum vouch_error_code role_update(struct password_view *it, char *result)
 	*result = PASSWORD_ROLE_SET;
 	if (!is_new && role_is_usable(it))
 		return VOUCH_OK;
-	VOUCH_TRY(vouch__pg_role_repair(&it->both, it->secrets.passwords.list[0],
-				      password_soon(), &it->error));
+	VOUCH_TRY(vouch__pg_role_repair(&it->both,
+					it->secrets.passwords.list[0],
+					password_soon(), &it->error));
 	if (it->request.allows_rewind)
 		VOUCH_TRY(vouch__pg_rewind_allow(&it->both, password_soon(),
 						 &it->error));

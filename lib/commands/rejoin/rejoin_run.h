@@ -57,7 +57,7 @@ struct rejoin_run {
 	char how[VOUCH_TEXT_SIZE];
 	struct vouch_error error;
 	struct vouch_missing missing; /* such a node is re-cloned */
-	int runs;   /* Pacemaker must stop the server first */
+	int runs;		      /* Pacemaker must stop the server first */
 	int behind; /* the node has not diverged, and is re-cloned on request */
 	int is_incomplete; /* the directory is neither the old nor the new one
 			    */

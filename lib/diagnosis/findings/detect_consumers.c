@@ -135,7 +135,8 @@ int detect_published_records(struct detection *it)
 		    "in database %s on the primary: %s",
 		    database, found->fix);
 	else
-		fix(it, "Recreate each publication without the schema pg_vouch. "
-			"See setup.md in the manual.");
+		fix(it,
+		    "Recreate each publication without the schema pg_vouch. "
+		    "See setup.md in the manual.");
 	return FOUND;
 }

@@ -52,7 +52,7 @@ struct vouch_claim {
 	  "a grant that is restored to the CIB is this node's newest grant, "  \
 	  "and the CIB has no later grant")                                    \
 	X(695, MODULE, REQUIRED, "claim.module", "P6-S3",                      \
-	  "the candidate runs with the server module, if that is required")   \
+	  "the candidate runs with the server module, if that is required")    \
 	X(697, DATA, REQUIRED, "claim.data", "P6-S3",                          \
 	  "the candidate's data directory is complete")
 
