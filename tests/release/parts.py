@@ -51,6 +51,8 @@ NODES = {
     "promote_hook": "`start`, `stop`, `promote`, `demote` and `monitor`",
     "power_off": "a failover; `replay` and `decide`",
     "refusals": "quorum",
+    "advised_password": "`password`",
+    "incomplete": "a node that lacks data files",
 }
 UPGRADES = {
     "json_fields": "the JSON of each earlier release; `files`",
