@@ -57,6 +57,10 @@ def lose_one(it: Lab, report: Report, path: str, is_emptied: bool) -> None:
         report.check(name + ": n3 takes over from a lost primary, with all data", successor == "n3" and is_whole(it, "n3"), successor)
     if not path.startswith(PGDATA + "/"):
         it.on("n2", *creation.split())
+    if name == "pg_tblspc":  # without the links, the old files could be another server's
+        done = vouch(it, "n2", "--yes", "rejoin")
+        report.check(name + ": vouch rejoin asks to move the old files", done.returncode != 0 and "Move that entry" in done.stdout + done.stderr, done)
+        it.on("n2", "find", TABLES, DATABASE, SCRATCH, "-mindepth", "1", "-delete")
     report.command(name + ": vouch rejoin repairs n2", vouch(it, "n2", "--yes", "rejoin"))
     return_to_n1(it)
     report.check(name + ": n2 is eligible again", it.becomes(lambda: PROMISE in status(it, "n1")))
