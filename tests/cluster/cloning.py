@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """What the tests of verified clones and rewinds share."""
 import contextlib
 import subprocess

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """On plain servers, a damaged copy replaces no data directory, and a sound one is not rejected (P6-S1)."""
 import os
 import pathlib
@@ -6,17 +7,17 @@ import threading
 
 from cloning import refuses_rewind
 from diverging import back_up, configure, data, directory, diverge, diverged, fill, follows, forget_wal, rejoin, state_of, until
-from labtest import PG_BIN
-from local_members import servers
+from labtest import PG_BIN, Report
+from local_members import Servers, servers
 
 
-def file_of(it, relation, node="n2"):
+def file_of(it: Servers, relation: str, node: str = "n2") -> str:
     return it.sql(node, "select pg_relation_filepath('%s')" % relation)
 
 
-def damaged_backups(report):
+def damaged_backups(report: Report) -> None:
     with diverged(2) as it:
-        def is_rejected(what, spoil, words):
+        def is_rejected(what: str, spoil: str, words: str) -> None:
             configure(it, clone_command=good + " && cd %p && " + spoil)
             code, said = rejoin(it, "--method=copy")
             report.check(what + " is rejected", code != 0 and "could not clone from the backup" in said and words in said and
@@ -39,7 +40,7 @@ def damaged_backups(report):
         unreadable.unlink()
 
 
-def damaged_sources(report):
+def damaged_sources(report: Report) -> None:
     with diverged(3) as it:
         large = file_of(it, "large")
         it.sql("n2", "checkpoint")
@@ -56,8 +57,8 @@ def damaged_sources(report):
         report.check("a standby that lacks a table is no source", code == 0 and "could not clone from n3" in said and follows(it), said)
 
 
-def concurrent_ddl(report):
-    def change():
+def concurrent_ddl(report: Report) -> None:
+    def change() -> None:
         while not done.is_set():
             for statement in ("create table a (i int primary key, t text)", "truncate a", "vacuum full pg_class", "create database d", "checkpoint",
                               "begin; create table b (); rollback", "drop table a", "drop database d"):
@@ -67,9 +68,10 @@ def concurrent_ddl(report):
         done, changer = threading.Event(), threading.Thread(target=change)
         changer.start()
         try:
-            for source, parameters in (("a rewind", {}), ("the primary", {"clone_max_rate": "16MB"}),
-                                       ("a standby", {"clone_from": "standby", "clone_max_rate": "16MB"}),
-                                       ("a backup", {"clone_command": back_up(it, "n2", "good") + " && rm %p/backup_manifest"})):
+            sources: dict[str, dict[str, str]] = {"a rewind": {}, "the primary": {"clone_max_rate": "16MB"},
+                                                  "a standby": {"clone_from": "standby", "clone_max_rate": "16MB"},
+                                                  "a backup": {"clone_command": back_up(it, "n2", "good") + " && rm %p/backup_manifest"}}
+            for source, parameters in sources.items():
                 configure(it, **parameters)
                 code, said = rejoin(it, "--method=copy" if parameters else "--method=rewind")
                 report.check("DDL raises no alarm with " + source, code == 0 and "could not clone" not in said and changer.is_alive() and follows(it), said)
@@ -79,9 +81,9 @@ def concurrent_ddl(report):
             changer.join()
 
 
-def hint_bits(report):
+def hint_bits(report: Report) -> None:
     """Without checksums, n1 must have logged hint bits since the divergence, whatever the primary does."""
-    def restart(*settings):
+    def restart(*settings: str) -> None:
         it.postgres(PG_BIN + "pg_ctl", "-w", "-D", data(it), "-l", data(it) + ".log", "-o",
                     "-c listen_addresses= -k %s -p %d -c synchronous_standby_names= %s" % (it.path("n1"), it.ports["n1"], " ".join(settings)), "start")
         it.sql("n1", "insert into t values (2)")
@@ -115,9 +117,9 @@ def hint_bits(report):
             refuses_rewind(report, it, "with checksums that were enabled after the divergence", "ever since the divergence")
 
 
-def checksums_again(report):
+def checksums_again(report: Report) -> None:
     """From version 15 on, pg_checksums writes no page whose checksum is still right. So the files stay old."""
-    def checksums(option, node):
+    def checksums(option: str, node: str) -> None:
         it.agent(node, "stop")
         it.postgres(PG_BIN + "pg_checksums", option, "--no-sync", "-D", data(it, node))
 
@@ -133,7 +135,7 @@ def checksums_again(report):
         refuses_rewind(report, it, "with checksums that were off at the divergence", "ever since the divergence")
 
 
-def rewind_from_archive(report):
+def rewind_from_archive(report: Report) -> None:
     """Only the archive has the WAL that could explain a missing file."""
     with diverged(2) as it:
         archive, large = directory(it, "archive"), file_of(it, "large")

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """P6-S3: the stopped standby n2 loses each top-level directory and each tablespace in turn.
 
 If vouch status then promises that n2 can take over, n2 is promoted, and must have all data. Otherwise status must name the
@@ -12,8 +13,9 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import Failed, Lab, Report, lab  # noqa: E402
-from incomplete import DATABASE, NODES, PGDATA, SCRATCH, TABLES, fail_over, fill, has_all_data, lose, return_to_n1, status  # noqa: E402
+from incomplete import DATABASE, NODES, SCRATCH, TABLES, fail_over, fill, has_all_data, lose, return_to_n1, status  # noqa: E402
 from shared_cluster import await_standbys, vouch  # noqa: E402
+from vouchlab.lab import PGDATA  # noqa: E402
 
 PROMISE = "either can take over"
 TRANSACTIONS = "select count(*) from pg_prepared_xacts, acked_once where pg_xact_commit_timestamp(acked_once.xmin) is not null"
@@ -75,7 +77,7 @@ def main() -> int:
         paths = [TABLES, DATABASE, SCRATCH, *sorted(it.on("n2", "find", PGDATA, "-mindepth", "1", "-maxdepth", "1", "-type", "d").stdout.split())]
         if unknown := set(names) - {os.path.basename(path) for path in paths}:
             raise Failed("there is no such directory: " + " ".join(unknown))
-        for name in names or map(os.path.basename, paths):
+        for name in names or [os.path.basename(path) for path in paths]:
             lose_one(it, report, next(path for path in paths if os.path.basename(path) == name), "--emptied" in sys.argv)
     return 1 if report.failed else 0
 

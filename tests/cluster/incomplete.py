@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+# mypy: allow-untyped-calls
 """A cluster with tablespaces, and a standby that loses a directory while it is stopped."""
 import contextlib
 from typing import Iterator
