@@ -174,7 +174,7 @@ enum vouch_answer vouch__pg_value_answer(const PGresult *result, int row,
 /* Between the two, which may be nested, connections are kept. */
 void vouch__pg_questions_begin(void);
 void vouch__pg_questions_end(void);
-/* Closes the unused connections to that host, and to the local server. */
+/* Closes the unused connections to this node, and to `host` (NULL: to any). */
 void vouch__pg_kept_close(const char *host);
 
 /* As vouch__pg_connect_local() and vouch__pg_connect_member() do it, or one
@@ -345,5 +345,8 @@ enum { VOUCH_PG_HOLDER_NAMES_SIZE = 4 * 100 + 1 };
 void vouch__pg_commits_offer(const struct vouch_config *config,
 			     PGconn *connection,
 			     struct vouch_deadline deadline);
+
+/* The application_name of a standby's session, before the node's name. */
+#define VOUCH_PG_VISITOR "vouch-probe from "
 
 #endif

@@ -184,6 +184,14 @@ void vouch__pg_asked(const struct vouch_config *config,
 		PQfinish(connection);
 }
 
+/* The server counts such sessions, so they stay open between queries. */
+static int is_visitor(const PGconn *connection)
+{
+	const char *name = PQparameterStatus(connection, "application_name");
+
+	return name && vouch__starts_with(name, VOUCH_PG_VISITOR);
+}
+
 void vouch__pg_kept_close(const char *host)
 {
 	if (!pool)
@@ -193,7 +201,9 @@ void vouch__pg_kept_close(const char *host)
 	for (size_t i = 0; i < KEPT_MAX; i++) {
 		const struct place *place = &pool->places[i];
 
-		if (!place->is_local && strcmp(place->host, host) != 0)
+		if (!pool->connections[i] ||
+		    (host ? !place->is_local && strcmp(place->host, host) != 0
+			  : is_visitor(pool->connections[i])))
 			continue;
 		vouch__pg_close(&pool->connections[i]);
 		pool->connections[i] = NULL;

@@ -33,14 +33,12 @@ static const char offer_sql[] =
 	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
 
-/* The application_name of a standby's session, before the node's name. */
-#define VISITOR "vouch-probe from "
 #define LINK \
 	"SELECT pg_is_in_recovery() AND NOT EXISTS (TABLE pg_stat_wal_receiver)," \
 	" (SELECT count(DISTINCT application_name) FROM pg_stat_get_activity(NULL) a" \
-	"  WHERE starts_with(application_name, '" VISITOR "') AND " VOUCH_PG_HOLDER_IS_MEMBER ")"
+	"  WHERE starts_with(application_name, '" VOUCH_PG_VISITOR "') AND " VOUCH_PG_HOLDER_IS_MEMBER ")"
 /* A member's connection takes no parameters, and its name needs no quoting. */
-#define VISIT LINK ", set_config('application_name', '" VISITOR "%s', false)"
+#define VISIT LINK ", set_config('application_name', '" VOUCH_PG_VISITOR "%s', false)"
 /* clang-format on */
 
 void vouch__pg_commits_offer(const struct vouch_config *config,

@@ -4,7 +4,8 @@
  *
  * A child gets its first call through the fork, and later calls through a
  * socket. Between vouch__questions_begin() and vouch__questions_end(), the pool
- * keeps one child for each server, and that child keeps its connection.
+ * keeps one child for each server, and that child keeps its connection while it
+ * is in use.
  */
 #include "engines/postgresql/unprivileged/child.h"
 
@@ -20,9 +21,12 @@
 #include "common/privilege.h"
 #include "common/program.h"
 #include "engines/engine.h"
+#include "engines/postgresql/client/client.h"
 
 /* A function keeps its own deadline, and may then save its work. */
 enum { GRACE_MS = 60000, EXIT_MS = 1000, REPEAT_MS = 20 };
+/* DROP DATABASE waits five seconds for the other sessions to end. */
+enum { IDLE_MS = 2000 };
 enum { LINK = STDERR_FILENO + 1 };
 #define HEADER(object) ((struct iovec){ &(object), sizeof(object) })
 static const struct iovec receiving;
@@ -101,6 +105,8 @@ static int call_serve(void)
 	VOUCH_OWNED_TEXT(memory) = NULL;
 	size_t size = 0, member_at;
 
+	if (poll(&(struct pollfd){ LINK, POLLIN, 0 }, 1, IDLE_MS) == 0)
+		vouch__pg_kept_close(NULL);
 	if (!vouch__link_transfer(LINK, POLLIN, &HEADER(call), 1, never))
 		return 0;
 	member_at = (uintptr_t)list[VOUCH_CALL_MEMBER].pointer -
