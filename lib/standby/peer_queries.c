@@ -88,12 +88,17 @@ void vouch__positions_ask(struct vouch_context *context,
 	const uint8_t again = context->config->continues_alone
 				      ? VOUCH_PROBE_BRIEFLY
 				      : VOUCH_PROBE_FULLY;
+	const struct vouch_deadline timeout =
+		vouch__deadline_in(context->config->probe_timeout_ms);
 	uint8_t wanted[VOUCH_NODES_MAX];
 	uint32_t missing = 0;
 
 	memset(probes, 0, VOUCH_NODES_MAX * sizeof(*probes));
 	memset(wanted, VOUCH_PROBE_SHORTLY, sizeof(wanted));
 	vouch__probe_all(context, wanted, deadline, probes);
+	/* A locked standby would let a second probe time out too. */
+	if (vouch__deadline_left_ms(timeout) == 0)
+		vouch__reports_add(context, deadline, probes);
 	for (uint32_t i = 0; i < context->config->member_count; i++) {
 		wanted[i] = probes[i].condition == VOUCH_ABSENT
 				    ? again
