@@ -2,6 +2,18 @@
 /* These functions report a data directory that lacks files (rule 697). */
 #include "diagnosis/findings/detection.h"
 
+static const char no_source[] =
+	"Every node lacks data files. Mount the missing disks, or see \"A node "
+	"lacks data files\" in the manual.";
+
+static int all_are_incomplete(const struct look *snapshot)
+{
+	for (uint8_t i = 0; i < snapshot->config->member_count; i++)
+		if (snapshot->scene.reports[i].missing.place[0] == '\0')
+			return 0;
+	return 1;
+}
+
 /* A re-clone needs another node as the primary. */
 static void advice_make(const struct look *snapshot, uint8_t node,
 			char first[VOUCH_TEXT_SIZE], char then[VOUCH_TEXT_SIZE])
@@ -48,8 +60,11 @@ int detect_missing_data(struct detection *it)
 	advice_make(it->snapshot, it->node, first, then);
 	say(it, "%s is not eligible for promotion: files are missing in %s",
 	    it->name, place);
-	fix(it, "%s%s%s %s", first, first[0] ? ". " : "", then,
-	    rejoin_command(it->snapshot));
+	if (all_are_incomplete(it->snapshot))
+		fix(it, "%s", no_source);
+	else
+		fix(it, "%s%s%s %s", first, first[0] ? ". " : "", then,
+		    rejoin_command(it->snapshot));
 	return FOUND;
 }
 
@@ -71,6 +86,10 @@ void data_advise(const struct look *snapshot, const char *from,
 {
 	char first[VOUCH_TEXT_SIZE], then[VOUCH_TEXT_SIZE];
 
+	if (all_are_incomplete(snapshot)) {
+		vouch__summary_say(summary, from, "%s", no_source);
+		return;
+	}
 	for (uint8_t i = 0; i < snapshot->config->member_count; i++) {
 		if (snapshot->scene.reports[i].missing.place[0] == '\0')
 			continue;

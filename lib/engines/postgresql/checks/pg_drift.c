@@ -91,7 +91,7 @@ static const char per_node[] =
 	"cluster_name port unix_socket_directories data_directory config_file "
 	"hba_file ident_file hosts_file external_pid_file ssl_cert_file "
 	"ssl_key_file primary_conninfo primary_slot_name "
-	"synchronous_standby_names "
+	"synchronous_standby_names ignore_invalid_pages "
 	"synchronized_standby_slots recovery_min_apply_delay "
 	"recovery_end_command recovery_init_sync_method wal_recycle";
 /* clang-format on */
