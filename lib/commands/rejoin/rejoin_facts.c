@@ -212,9 +212,12 @@ static int is_to_stop(const struct rejoin_run *it)
 static void stop_plan(struct rejoin_run *it)
 {
 	it->runs = is_to_stop(it);
-	/* Such a server receives no WAL, so its directory does not change. */
+	/* A closed server receives no WAL, so its directory does not change.
+	 * One that lacks files is re-cloned, whatever WAL it has. */
 	if (it->runs ||
-	    (it->call->dry_run && it->facts.state == VOUCH_RUN_CLOSED))
+	    (it->call->dry_run && (it->facts.state == VOUCH_RUN_CLOSED ||
+				   (it->facts.state == VOUCH_RUN_STANDBY &&
+				    it->missing.place[0] != '\0'))))
 		it->facts.state = VOUCH_RUN_STOPPED;
 }
 
