@@ -230,8 +230,10 @@ static void checks_publish(struct agent *agent, int checks_cib)
 					 .engine = agent->engine,
 					 .progress = agent_log };
 	struct vouch_error error = { 0 };
+	int was_incomplete;
 
 	agent->deadline = vouch__deadline_in(RENEW_MS);
+	was_incomplete = vouch__is_incomplete(&context, agent->deadline);
 	agent_module_require(agent);
 	if (agent_cluster_open(agent, &context, &error) != VOUCH_OK ||
 	    vouch__readiness_publish(&context, agent->deadline, &error) !=
@@ -243,6 +245,14 @@ static void checks_publish(struct agent *agent, int checks_cib)
 	if (!agent->guards && !agent_has_marker(agent) &&
 	    vouch__is_incomplete(&context, agent->deadline))
 		vouch__score_bar(&context, agent->deadline);
+	else if (was_incomplete && context.cluster &&
+		 !agent_has_marker(agent)) {
+		/* The report says that this node can take over again. */
+		VOUCH_OWNED_CONTEXT(opened) = { .progress = agent_log };
+
+		if (AGENT_WARN(agent_context_open(agent, &opened, &warning)))
+			agent_score_keep(&opened, agent);
+	}
 	if (vouch__commands_read(&context, agent->deadline, NULL, NULL))
 		vouch__command_publish(&agent->config, NULL);
 	vouch__context_close(&context);
