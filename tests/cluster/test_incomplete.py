@@ -3,6 +3,7 @@
 from incomplete import NODES, PGDATA, SCRATCH, TABLES, fail_over, fill, has_all_data, lose, return_to_n1, status, stopped
 from shared_cluster import await_standbys, await_status, under_load, vouch
 import vouchlab.lab
+from vouchlab.pacemaker import successors
 
 
 def has_tablespaces(it):
@@ -90,6 +91,38 @@ def test_only_the_incomplete_standby_has_the_wal(cluster, report):
     return_to_n1(cluster)
     report.command("n2 then takes over", vouch(cluster, "n1", "--yes", "switchover", "n2"))
     report.check("n2 has all data", has_all_data(cluster, "n2"))
+
+
+def test_former_disk_covers_a_clone(cluster, report):
+    has_tablespaces(cluster)
+    with stopped(cluster, "n2"):
+        cluster.on("n2", "sh", "-c", 'mv "$0" "$0.disk" && install -d -o postgres -m 700 "$0"', TABLES)
+    await_status(cluster, report, "n1", "files are missing in " + TABLES)
+    report.command("the dry run agrees with the advice", vouch(cluster, "n2", "--dry-run", "rejoin"))
+    report.command("vouch rejoin re-clones n2", vouch(cluster, "n2", "--yes", "rejoin"))
+    await_status(cluster, report, "n1", "either can take over")
+    cluster.sql("n1", "update ledger set i = i")
+    with stopped(cluster, "n2"):
+        cluster.on("n2", "sh", "-c", 'rm -r "$0" && mv "$0.disk" "$0"', TABLES)
+    await_status(cluster, report, "n1", "files are missing in " + TABLES)
+    done = vouch(cluster, "n1", "--yes", "switchover", "n2")
+    report.check("the former disk takes no promotion", done.returncode != 0 and cluster.promoted() == "n1", done)
+    report.command("a second rejoin succeeds", vouch(cluster, "n2", "--yes", "rejoin"))
+    await_status(cluster, report, "n1", "either can take over")
+
+
+def test_lost_tablespace_is_dropped(cluster, report):
+    place = TABLES + ".dropped"
+    for node in NODES:
+        cluster.on(node, "install", "-d", "-o", "postgres", "-m", "700", place)
+    cluster.sql("n1", "create tablespace s_dropped location '%s'" % place)
+    cluster.sql("n1", "create table moved tablespace s_dropped as select 1")
+    lose(cluster, "n2", place, is_emptied=True)
+    await_status(cluster, report, "n1", "files are missing in " + place)
+    for statement in ("alter table moved set tablespace pg_default", "drop tablespace s_dropped"):
+        cluster.sql("n1", statement)
+    await_status(cluster, report, "n1", "either can take over")
+    report.check("n2 has its promotion score again", cluster.becomes(lambda: "n2" in successors(vouchlab.lab.Lab(cluster.name), "n1")))
 
 
 def test_accepted_loss(cluster, report):

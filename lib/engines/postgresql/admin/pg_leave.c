@@ -90,6 +90,7 @@ vouch__pg_leave_directory(const struct vouch_config *config,
 					     VOUCH_PG_RESERVE,
 					     "vouch.delay",
 					     VOUCH_PG_VERIFIED,
+					     VOUCH_PG_BIRTHS,
 					     VOUCH_PG_PREPARED,
 					     VOUCH_PG_CHECKSUMS };
 

@@ -24,7 +24,7 @@ enum { ROOM = 8 * VOUCH_PATH_SIZE, PAUSE_MS = 100 };
 	"current_logfiles|autoprewarm.blocks|vouch.conf|vouch.service|" \
 	"vouch.archive|vouch.delay|vouch.restore|vouch.report|" \
 	"vouch.incomplete*|vouch.verified|vouch.prepared|" \
-	"vouch.checksums|update_extensions.sql|" \
+	"vouch.checksums|vouch.tablespaces|update_extensions.sql|" \
 	VOUCH_PG_UPGRADE_INVENTORY "|" VOUCH_PG_UPGRADE_CARRIED "*"
 /* clang-format on */
 

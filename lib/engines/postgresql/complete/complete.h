@@ -17,6 +17,9 @@
 #define VOUCH_PG_TOLERANCE "ignore_invalid_pages=on"
 /* The checksums of the tablespaces' directories at the last full check. */
 #define VOUCH_PG_VERIFIED "vouch.verified"
+/* When each tablespace's link and directory were created, as of the last check
+ * that found nothing missing. */
+#define VOUCH_PG_BIRTHS "vouch.tablespaces"
 /* The files in pg_twophase at the last check or stop. Nothing else shows that a
  * transaction was prepared before the redo point. */
 #define VOUCH_PG_PREPARED "vouch.prepared"

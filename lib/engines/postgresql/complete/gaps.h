@@ -42,7 +42,12 @@ struct vouch_pg_search {
 	int is_queried;	   /* they are from the server, and not from files */
 	uint64_t replayed; /* by a standby that was queried, or else 0 */
 
-	int is_of_clone; /* each relation is checked, wherever it is */
+	int is_of_clone;   /* each relation is checked, wherever it is */
+	char births[4096]; /* the next text of VOUCH_PG_BIRTHS */
+	/* The creation of the newest directory that has been lost or replaced
+	 * since that file was written, in nanoseconds since 1970. */
+	uint64_t replaced_ns;
+
 	struct vouch_pg_gap *gaps;
 	size_t gap_count;
 };
@@ -66,6 +71,9 @@ vouch__pg_directories_expect(struct vouch_pg_search *it);
 /* Checks pg_commit_ts, and the listed files in pg_twophase. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_transactions_expect(struct vouch_pg_search *it);
+/* Adds a gap for each tablespace that an older directory has replaced. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__pg_births_expect(struct vouch_pg_search *it);
 /* Lists the databases and tablespaces, and checks each database's directory. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__pg_databases_expect(struct vouch_pg_search *it, int may_query);

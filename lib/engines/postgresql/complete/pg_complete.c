@@ -351,16 +351,17 @@ static void prepared_list(const struct vouch_config *config,
 
 /* A full disk must not veto a node, or fail a stop. The old list stays valid.
  */
-static void prepared_write(const struct vouch_config *config, const char *text)
+static void list_write(const struct vouch_config *config, const char *name,
+		       const char *text)
 {
-	char old[VOUCH_PG_PREPARED_SIZE];
+	char old[2 * VOUCH_PG_PREPARED_SIZE];
 
 	/* After an error the text is empty. */
-	(void)!vouch__pg_text_read(config, VOUCH_PG_PREPARED, old, sizeof(old),
+	(void)!vouch__pg_text_read(config, name, old, sizeof(old),
 				   VOUCH_IGNORED);
 	/* The next check writes it again. */
 	if (strcmp(old, text) != 0)
-		(void)!vouch__pg_file_replace(config, VOUCH_PG_PREPARED, text,
+		(void)!vouch__pg_file_replace(config, name, text,
 					      VOUCH_IGNORED);
 }
 
@@ -372,7 +373,7 @@ void vouch__pg_prepared_add(const struct vouch_config *config)
 	(void)!vouch__pg_text_read(config, VOUCH_PG_PREPARED, text,
 				   sizeof(text), VOUCH_IGNORED);
 	prepared_list(config, text);
-	prepared_write(config, text);
+	list_write(config, VOUCH_PG_PREPARED, text);
 }
 
 /* --- The check --- */
@@ -413,8 +414,9 @@ static int relations_plan(struct check *it)
 				   sizeof(last), VOUCH_IGNORED);
 	has_changed = strncmp(last, it->checksums, 8) != 0;
 	it->has_read_relations =
-		has_changed || (it->depth == VOUCH_DATA_THOROUGH &&
-				strcmp(last, it->checksums) != 0);
+		has_changed ||
+		(it->depth == VOUCH_DATA_THOROUGH &&
+		 (it->accepted.count > 0 || strcmp(last, it->checksums) != 0));
 	return has_changed;
 }
 
@@ -448,6 +450,10 @@ static enum vouch_error_code search_once(struct check *it)
 	    vouch__pg_is_void(config, "pg_wal"))
 		return VOUCH_OK;
 	VOUCH_TRY(control_read(search));
+	VOUCH_TRY(vouch__pg_births_expect(search));
+	/* The loss of a newer directory was not accepted. */
+	if (search->replaced_ns > it->accepted.found_ns)
+		it->accepted.count = 0;
 	if (search->control.backup_start != 0 ||
 	    ((!it->runs || search->control.state != VOUCH_PG_IN_PRODUCTION) &&
 	     vouch__pg_file_exists(config, "backup_label")))
@@ -584,16 +590,20 @@ static enum vouch_error_code check_run(struct check *it,
 	 */
 	if (it->record.count == 0 && it->search.listed_count > 0 &&
 	    it->depth != VOUCH_DATA_QUICK)
-		prepared_write(config, prepared);
+		list_write(config, VOUCH_PG_PREPARED, prepared);
+	if (it->record.count == 0)
+		list_write(config, VOUCH_PG_BIRTHS, it->search.births);
 	search_finish(it);
 	/* An adopted server was not started by vouch. */
 	if (it->depth == VOUCH_DATA_THOROUGH)
 		VOUCH_TRY(vouch__pg_checksums_note(config, &it->search.control,
 						   error));
-	if (!starts)
-		return VOUCH_OK;
-	scratch_prepare(config);
-	return it->accepted.count > 0 && !it->needs_acceptance
+	if (starts)
+		scratch_prepare(config);
+	/* An acceptance that has outlived its loss would hide the next one. */
+	return it->depth != VOUCH_DATA_QUICK && it->search.listed_count > 0 &&
+			       !it->needs_acceptance &&
+			       vouch__pg_file_exists(config, VOUCH_PG_ACCEPTED)
 		       ? vouch__pg_file_remove(config, VOUCH_PG_ACCEPTED, error)
 		       : VOUCH_OK;
 }

@@ -5,7 +5,9 @@
  * to each database.
  */
 #include <fcntl.h>
+#include <sys/stat.h>
 
+#include "common/file_system.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/complete/complete.h"
 #include "engines/postgresql/complete/gaps.h"
@@ -144,6 +146,74 @@ enum vouch_error_code vouch__pg_transactions_expect(struct vouch_pg_search *it)
 		if (vouch__pg_is_undecided(it->config, of.file) &&
 		    VOUCH_FITS(name, "pg_twophase/%s", file))
 			VOUCH_TRY(path_expect(it, of, name));
+	}
+	return VOUCH_OK;
+}
+
+/* --- Outdated tablespaces --- */
+
+/* Returns the nanoseconds since 1970, or 0 if the creation time is unknown. */
+static uint64_t birth_of(const char *path)
+{
+	struct statx seen;
+
+	if (statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &seen) !=
+		    0 ||
+	    !(seen.stx_mask & STATX_BTIME))
+		return 0;
+	return (uint64_t)seen.stx_btime.tv_sec * 1000000000 +
+	       seen.stx_btime.tv_nsec;
+}
+
+static int has_relations(const char *directory)
+{
+	char path[PATH_MAX];
+
+	VOUCH_EACH_ENTRY (entry, directory)
+		if (vouch__consists_of(entry->d_name, "0123456789") &&
+		    !(VOUCH_FITS(path, "%s/%s", directory, entry->d_name) &&
+		      vouch__pg_directory_is_empty(path)))
+			return 1;
+	return 0;
+}
+
+/* A disk that is mounted over a later clone has every file, but old contents.
+ * So has a directory that appears when a disk is not mounted. A directory that
+ * an administrator has copied is newer, and a clone has new links. */
+enum vouch_error_code vouch__pg_births_expect(struct vouch_pg_search *it)
+{
+	char known[sizeof(it->births)] = "", links[PATH_MAX], path[PATH_MAX];
+	char name[VOUCH_PG_GAP_SIZE], key[48];
+
+	if (!vouch__pg_file_is_missing(it->config, VOUCH_PG_BIRTHS))
+		VOUCH_TRY(vouch__pg_text_read(it->config, VOUCH_PG_BIRTHS,
+					      known, sizeof(known), it->error));
+	it->births[0] = '\0';
+	VOUCH_PG_JOIN(links, it->config->pgdata, "/pg_tblspc");
+	VOUCH_EACH_ENTRY (link, links) {
+		const struct vouch_pg_locator of = {
+			(uint32_t)strtoul(link->d_name, NULL, 10), 0, 0
+		};
+		const char *line;
+		uint64_t last, born;
+
+		VOUCH_TRY(
+			VOUCH_BUILD(path, it->error, "%s/%u", links, of.space));
+		VOUCH_PRINT(key, "%u %" PRIu64 " ", of.space, birth_of(path));
+		line = strstr(known, key);
+		last = line ? strtoull(line + strlen(key), NULL, 10) : 0;
+		vouch__pg_locator_path(it, of, "", name);
+		VOUCH_TRY(VOUCH_BUILD(path, it->error, "%s/%s",
+				      it->config->pgdata, name));
+		born = birth_of(path);
+		if (born != last && last > it->replaced_ns)
+			it->replaced_ns = last;
+		if (born != 0 && born < last && has_relations(path))
+			VOUCH_TRY(gap_add(it, of, name));
+		if (strlen(it->births) + 2 * sizeof(key) < sizeof(it->births))
+			vouch__append(it->births, sizeof(it->births), "",
+				      "%s%" PRIu64 "\n", key,
+				      born ? born : last);
 	}
 	return VOUCH_OK;
 }
