@@ -106,6 +106,8 @@ def without_module(report):
         it.on("n2", "vouch", "--yes", "restart", "n1", timeout=200)
         report.check("without module: every server has the module, and every node requires it",
                      it.becomes(lambda: all(has_module(node) and is_required(node) for node in NODES)))
+        report.check("without module: the records move to pg_vouch with every epoch", it.becomes(lambda: it.sql(
+            "n2", "select to_regnamespace('vouch') is null and count(*) = max(epoch) from pg_vouch.epoch") == "t"))
         failover(report, it, "n2", "n1", "when all have the module")
         it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "server_module", "--parameter-value", "on")
         upgrade(it, "n3", releases.stage(releases.PREVIOUS))
