@@ -12,6 +12,8 @@ import typing
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from labtest import LAB, Lab, Report, lab, main  # noqa: E402
+import vouchlab.background  # noqa: E402
+import vouchlab.lab  # noqa: E402
 
 NODES = ("n1", "n2", "n3")
 NEWEST = "SET lock_timeout = '1s'; SELECT epoch || ' ' || holder FROM pg_vouch.epoch ORDER BY epoch DESC LIMIT 1"
@@ -26,6 +28,11 @@ def have(it: Lab, newest: str) -> bool:
     primary = newest.split()[1]
     shown = json.loads(it.on(primary, "vouch", "--output-as=json", "contract", "show").stdout)
     return all(it.sql(node, NEWEST) == newest for node in NODES) and sum(one["counts"] for one in shown["members"]) == 2
+
+
+def witness_stop(it: Lab) -> None:
+    """The lab's witness keeps a session, which would prevent DROP DATABASE as any client's does."""
+    vouchlab.background.stop(vouchlab.lab.Lab(it.name), "witness")
 
 
 @contextlib.contextmanager
@@ -48,6 +55,7 @@ def damaged_records(report: Report) -> None:
     with lab("damage") as it:
         first = it.promoted()
         assert first
+        witness_stop(it)
         it.wait_for("all stream", it.all_stream)
         as_postgres = "runuser", "-u", "postgres", "--"
         it.sql(first, SLOW)
@@ -74,11 +82,17 @@ def damaged_records(report: Report) -> None:
             report.check("lost before it could write them once more, it is followed by another primary", it.becomes(lambda: it.promoted() not in (None, second)))
 
 
+def successor(it: Lab, first: str) -> str:
+    """Lab.promoted() needs the database postgres."""
+    return next((one["node"] for one in it.state()["nodes"] if one["pgsql-clone"] == "Promoted" and one["node"] != first), "")
+
+
 def all_databases(report: Report) -> None:
     """The primary is lost while pg_dumpall's script has dropped the database, and the script is repeated."""
     with lab("dumpall") as it:
         first = it.promoted()
         assert first
+        witness_stop(it)
         it.wait_for("all stream", it.all_stream)
         it.wait_for("all are eligible", lambda: have(it, it.sql(first, NEWEST)))
         as_postgres = "runuser", "-u", "postgres", "--"
@@ -86,8 +100,8 @@ def all_databases(report: Report) -> None:
         script = it.on(first, *as_postgres, "pg_dumpall", "--clean", "--if-exists").stdout
         it.on(first, *as_postgres, "dropdb", "--maintenance-db=template1", "postgres")
         it.run("power", "off", first)
-        report.check("without the database, another node takes over", it.becomes(lambda: it.promoted() not in (None, first)))
-        second = str(it.promoted())
+        report.check("without the database, another node takes over", it.becomes(lambda: successor(it, first)))
+        second = successor(it, first)
         it.on(second, *as_postgres, "createdb", "--maintenance-db=template1", "postgres", timeout=60)
         done = it.on(second, *as_postgres, "sh", "-c", 'printf %s "$0" | psql -Xq postgres', script, timeout=120)
         errors = [line for line in done.stderr.splitlines() if "ERROR" in line and "role" not in line and "current user" not in line]
