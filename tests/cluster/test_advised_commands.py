@@ -10,6 +10,7 @@ import advisory  # noqa: E402
 import hangs  # noqa: E402
 from advising import DOCTOR, FILE, MAINTENANCE, META, NODES, PROPERTY, STATE, STATUS, TARGET  # noqa: E402
 from labtest import PG_BIN, lab  # noqa: E402
+from vouchlab import background, lab as labs  # noqa: E402
 from witnessing import cib_writes_fail  # noqa: E402
 
 PGDATA = "/var/lib/postgresql/vouch"
@@ -45,6 +46,15 @@ def operations(c):
 
 def rewind_privileges(c):
     c.fixes("privileges for pg_rewind", "runuser", on="n1")
+
+
+def dropped_database(c):
+    """The lab's witness keeps a session in that database."""
+    background.stop(labs.Lab(c.it.name), "witness")
+    c.sh("n1", "runuser -u postgres -- psql -d template1 -c 'ALTER DATABASE postgres RENAME TO kept'")
+    c.fixes("database postgres is missing", "runuser", on="n1")
+    c.sh("n1", "runuser -u postgres -- psql -d template1 -c 'DROP DATABASE postgres' -c 'ALTER DATABASE kept RENAME TO postgres'")
+    background.start_witness(labs.Lab(c.it.name))
 
 
 def alert(c):
@@ -313,10 +323,10 @@ def silent_server(c):
         c.it.run("heal")
 
 
-CASES = (pointers, properties, meta_attributes, operations, rewind_privileges, alert, node_maintenance, stopped_standby, fail_count,
-         constraints, scheduler, fence_devices, missing_device, failed_fencing, unwritten_cib, unprivileged, password_file, settings, slots,
-         files, other_directories, failing_start, banned_rejoin, running_commands, split_brain, silent_server,
-         stuck_wal, restored_primary, moved_records)
+CASES = (pointers, properties, meta_attributes, operations, rewind_privileges, dropped_database, alert, node_maintenance,
+         stopped_standby, fail_count, constraints, scheduler, fence_devices, missing_device, failed_fencing, unwritten_cib, unprivileged,
+         password_file, settings, slots, files, other_directories, failing_start, banned_rejoin, running_commands, split_brain,
+         silent_server, stuck_wal, restored_primary, moved_records)
 
 
 if __name__ == "__main__":

@@ -77,6 +77,21 @@ int detect_no_rewind(struct detection *it)
 	const struct vouch_config *config = it->snapshot->config;
 	const struct vouch_member *primary = &config->members[it->primary];
 
+	if (it->snapshot->servers[it->primary].lacks_database) {
+		say(it,
+		    "database %s is missing or accepts no connections. "
+		    "pg_rewind, 'vouch reload' and a second site need that "
+		    "database",
+		    config->database);
+		fix(it,
+		    "Wait for a running restore, or allow connections to the "
+		    "database. If it was dropped, run on %s: runuser -u %s -- "
+		    "psql -h %s -p %u -d template1 -c 'CREATE DATABASE \"%s\"'",
+		    primary->name, config->system_user,
+		    VOUCH_QUOTED(config->socket_dir), primary->port,
+		    config->database);
+		return FOUND;
+	}
 	if (!it->snapshot->servers[it->primary].lacks_rewind)
 		return NOT_FOUND;
 	say(it,

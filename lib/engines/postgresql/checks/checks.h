@@ -44,6 +44,7 @@ struct vouch_server {
 	struct vouch_pg_release release;
 	int sends_clear_text;	   /* to a member, or to the other site */
 	int lacks_rewind;	   /* the privileges that pg_rewind needs */
+	int lacks_database;	   /* the configured one is missing or closed */
 	unsigned int backup_tools; /* see backup_tools.h */
 };
 

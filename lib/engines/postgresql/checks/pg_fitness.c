@@ -211,6 +211,8 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 		return;
 	if (settings_ask(connection, deadline, server)) {
 		server->condition = VOUCH_PRESENT;
+		server->lacks_database =
+			strcmp(PQdb(connection), config->database) != 0;
 		slots_ask(connection, deadline, server);
 		if (server->physical_slots[0] != '\0')
 			inactive_slots_ask(config, connection, deadline,
