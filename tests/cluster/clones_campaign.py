@@ -75,6 +75,8 @@ OUTPUT = {"stop": "Pacemaker stops PostgreSQL", "keep": r"step \d.*: saving the 
 class Cluster:
     def __init__(self, it: Lab, has_tablespace: bool) -> None:
         self.it, self.clone_command = it, ""
+        # Each base backup begins a WAL segment, and each rewind copies all of the primary's segments.
+        self.shell("pg_createcluster --start --locale=C.UTF-8 %s main -- --no-sync --data-checksums --wal-segsize=1" % fresh.MAJOR)
         token = fresh.scripted(it, NODE, "setup")["word"]
         for node in fresh.NODES:
             it.on(node, "install", "-d", "-m", "700", "-o", "postgres", SPACE)
@@ -184,7 +186,7 @@ class Cluster:
         with self.rule(self.third, "" if way.has_third else "reject with tcp reset"):
             is_slow = point == "tool"
             self.shell("touch %s/slow" % HOME if is_slow else ":")
-            with self.rule(self.primary, "limit rate over 300 kbytes/second burst 12 mbytes drop" if is_slow and not way.clone_command else ""):
+            with self.rule(self.primary, "limit rate over 300 kbytes/second burst 2 mbytes drop" if is_slow and not way.clone_command else ""):
                 first = interrupt(self.it, NODE, words, self.trigger(point), means, token)
             if means == "power" and first.processes:
                 self.power_on()
