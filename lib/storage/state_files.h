@@ -206,11 +206,11 @@
 	X(INVITATION, "invitation", 0, "vouch setup",                          \
 	  "the server, for vouch join",                                        \
 	  "the settings for joining nodes, encrypted with the join token",     \
-	  "when the last node has joined")                                     \
+	  "when the last node has joined, or after one hour")                  \
 	X(INVITATION_FILES, "invitation-files", 0, "vouch setup",              \
 	  "the server, for vouch join",                                        \
 	  "PostgreSQL's configuration files, encrypted with the join token",   \
-	  "when the last node has joined")                                     \
+	  "when the last node has joined, or after one hour")                  \
 	X(LAYOUT, "layout", 0, "vouch join and rejoin",                        \
 	  "vouch join and rejoin",                                             \
 	  "the links and file modes to restore in a new data directory",       \
@@ -275,6 +275,9 @@ enum vouch_state_file {
 #undef VOUCH_STATE_FILE_ROW
 		VOUCH_FILE_COUNT
 };
+
+/* The lifetime of a join token, and of its two files. */
+enum { VOUCH_INVITATION_LASTS_S = 3600 };
 
 static inline int vouch__state_is_advisory(enum vouch_state_file file)
 {

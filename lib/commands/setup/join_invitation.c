@@ -226,7 +226,7 @@ static enum vouch_error_code join_needs_list(struct setup_run *it,
 /* Only root may read the token, because it suffices to forge an invitation. */
 #define TOKEN_PATH "/run/vouch-%s.word"
 
-enum { LASTS_S = 3600, STILL_USEFUL_S = 300 };
+enum { STILL_USEFUL_S = 300 };
 
 static VOUCH_MUST_CHECK enum vouch_error_code
 state_path(struct setup_run *it, enum vouch_state_file file,
@@ -403,7 +403,7 @@ enum vouch_error_code setup_invite(struct setup_run *it)
 	VOUCH_OWNED_JSON(files) = json_object_new_object();
 	const enum vouch_error_code code = invitation_make(it, json, files);
 
-	it->token.until_s = (uint64_t)time(NULL) + LASTS_S;
+	it->token.until_s = (uint64_t)time(NULL) + VOUCH_INVITATION_LASTS_S;
 	VOUCH_TRY(code);
 	if (!join_token_draw(&it->token) ||
 	    !join_token_password(&it->token, password))
