@@ -22,9 +22,9 @@ static enum cli_status finish(struct cli *cli, enum vouch_error_code code,
 	if (result->is_reported && !cli->json) {
 		vouch__terms_text(&result->terms, text);
 		(void)printf("\ncontract %sin force: %s\n",
-			     result->is_unchanged ? "already "
-			     : result->is_aborted ? "still "
-						  : "",
+			     result->is_aborted	    ? "still "
+			     : result->is_unchanged ? "already "
+						    : "",
 			     text);
 	}
 	return CLI_DONE;

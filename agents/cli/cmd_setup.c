@@ -203,8 +203,9 @@ enum cli_status cmd_adopt(struct cli *cli, int argc, char **argv)
 	vouch__terms_of_config(&cli->call.config, &terms);
 	vouch__terms_text(&terms, contract);
 	(void)cli_finish(cli, VOUCH_OK, &error);
-	(void)printf("\nRecorded: epoch %d, timeline %u, contract %s\n",
-		     VOUCH_FIRST_EPOCH, timeline, contract);
+	if (timeline != 0)
+		(void)printf("\nRecorded: epoch %d, timeline %u, contract %s\n",
+			     VOUCH_FIRST_EPOCH, timeline, contract);
 	return CLI_DONE;
 }
 

@@ -105,7 +105,7 @@ const struct cli_command cli_commands[] = {
 			"over the database, it restarts the primary first, and "
 			"then one standby at a time.",
 		.example = "vouch adopt",
-		.yes = "the database was adopted",
+		.yes = "the database was adopted, now or earlier",
 	},
 	{
 		.name = "leave",
@@ -544,7 +544,9 @@ const struct cli_command cli_commands[] = {
 			"complete. Without room for both, the old one is "
 			"overwritten. Unless a standby or --keep has another "
 			"copy, that needs --discard=directories. After an "
-			"interruption, run the command again.\n\n"
+			"interruption, run the command again. It completes the "
+			"work, or reports that the node has already "
+			"rejoined.\n\n"
 			"A WAL directory or tablespace outside the data "
 			"directory keeps its location. Re-cloning is refused "
 			"if those locations contain other files.",

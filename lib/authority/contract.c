@@ -380,11 +380,14 @@ static enum vouch_error_code take_back(const struct vouch_change_facts *facts,
 				       enum vouch_change_step *step,
 				       struct vouch_error *error)
 {
-	if (!facts->log.is_announced)
+	if (facts->log.is_announced)
+		*step = VOUCH_CHANGE_TAKE_BACK;
+	else if (!facts->is_cancelled)
 		return vouch__error_set(error, VOUCH_E_STATE,
-					"no contract change is in progress, so "
-					"there is nothing to abort");
-	*step = VOUCH_CHANGE_TAKE_BACK;
+					"the last contract change has taken "
+					"effect, so there is nothing to abort. "
+					"To see the contract, run: vouch "
+					"contract show");
 	return VOUCH_OK;
 }
 

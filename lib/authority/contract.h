@@ -95,9 +95,10 @@ struct vouch_change_facts {
 	 * cluster's records. */
 	const char *unaware;
 	const char *aware_by; /* the command that prevents that */
-	int needs_grant; /* to change the members, or to end a policy's change
-			  */
-	int abort;	 /* take back what was announced */
+	int needs_grant;  /* to change the members, or to end a policy's change
+			   */
+	int abort;	  /* take back what was announced */
+	int is_cancelled; /* this node's last change has not taken effect */
 	struct vouch_terms wanted; /* unless it is an abort */
 	int is_live;		   /* the change needs no restart */
 	int is_amending;	   /* a live change is unfinished */

@@ -72,7 +72,8 @@ def bad_input(report: Report, it: Lab) -> None:
     for node, words, wanted in (("n1", "member add n9", "is not online in the Pacemaker cluster"),
                                 ("n1", "member add n9=10.86.0.19 --invite", "is not online in the Pacemaker cluster"),
                                 ("n1", "member add n4=10.86.0.12 --invite", "listed twice"),
-                                ("n1", "member add n2", "is already a member"),
+                                ("n1", "member add n2 --k=2", "is already a member"),
+                                ("n1", "member add n2=10.86.0.19 --invite", "is already a member"),
                                 ("n1", "member add n4 --k=4", "more than the number of standbys"),
                                 ("n2", "member add n4", "this command on the primary, n1"),
                                 ("n4", "join n1", "vouch member add n4")):

@@ -130,7 +130,8 @@ def adoption(report):
                          done.stdout + done.stderr)
             report.check("adoption: that alone starts no server again", starts(it) == before, starts(it))
             again = it.on("n1", "vouch", "adopt", check=False)
-            report.check("adoption: once only", again.returncode == 3 and "already adopted" in again.stderr, again.stderr)
+            report.check("adoption: once only", again.returncode == 0 and "already adopted" in again.stdout and "Recorded" not in again.stdout and
+                         it.sql("n1", "select count(*) from pg_vouch.epoch") == "1", again)
             for node in NODES:
                 told = "".join(it.on(node, "vouch", command, "--proof", check=False).stdout for command in ("status", "doctor"))
                 report.check("adoption: after it %s is told neither to adopt nor to stop the primary (P6-A1, P6-A3)" % node,

@@ -41,6 +41,7 @@ def test_restore_to_a_point_in_time(cluster, report):
     sums = [cluster.sql(node, "select sum(it) from dear") for node in NODES]
     report.check("every node has the rows of the restore point, and no later row", sums == ["3"] * 3, sums)
     replays(report, cluster, "n1", "restore", 756)
+    report.command("the repeated command is done", cluster.on("n1", "vouch", "bootstrap", check=False), prints="has already begun on n1")
 
 
 def test_major_upgrade(cluster, report, upgrade_stage):
@@ -52,6 +53,7 @@ def test_major_upgrade(cluster, report, upgrade_stage):
     with under_load(cluster, report):
         succeeded(report, "the upgrade succeeds", major.typed(cluster, "n1", major.UPGRADE))
         report.check("every server has the new version", major.all_run(cluster, major.NEW))
+        report.command("the repeated upgrade is done", major.typed(cluster, "n2", major.UPGRADE))
         succeeded(report, "the upgrade is accepted", major.typed(cluster, "n2", major.ACCEPT))
         report.no_problem("no node keeps the old data directory", major.having(cluster, PGDATA))
         await_standbys(cluster)

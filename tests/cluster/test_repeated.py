@@ -76,6 +76,7 @@ def test_join(it: Lab, report: Report) -> None:
     report.command("the new primary completes its own join", again(it, "n2", " ".join(JOIN)), prints="n2 is its primary")
     report.command("a join continues from the new primary", again(it, "n3", " ".join(JOIN), token), prints="n3 is a standby of n2")
     leaves_nothing(it, report)
+    it.on("n1", "sh", "-c", "touch -c -d '61 minutes ago' %sinvitation*" % STATE)  # test_contract checks the result
 
 
 def test_diverged(it: Lab, report: Report) -> None:
@@ -88,7 +89,8 @@ def test_diverged(it: Lab, report: Report) -> None:
     it.wait_for("n1 has diverged", lambda: "accepts no connections" in vouch(it, "n1", "health").stdout)
     for words in "setup", "join n2":
         report.command("vouch %s does not wait for a diverged node" % words, again(it, "n1", words), prints="vouch rejoin")
-    report.command("vouch adopt says that it is done", vouch(it, "n1", "adopt"), code=3, prints="already adopted")
+    report.command("vouch adopt says that it is done", vouch(it, "n1", "adopt"), prints="already adopted")
+    report.command("so does the new primary", vouch(it, primary(it), "adopt"), prints="already adopted")
     report.command("a contract that is in force needs no primary", again(it, "n1", "contract set --k=1"), prints="already in force")
 
 
@@ -159,11 +161,20 @@ def test_members(it: Lab, report: Report) -> None:
     kill(it, "n2", "recording the change", add)
     report.command("the addition completes", again(it, "n2", add))
     await_standbys(it)
+    for words in "member add n3", "member add n2":
+        report.command("vouch %s is done on the primary" % words, again(it, "n2", words), prints="Nothing was changed")
     promote(it, "n3")
     for node in "n2", "n3":
         report.command("it is done on %s when the new member is the primary" % node, again(it, node, add), prints="a member of pgsql")
     leaves_nothing(it, report)
     promote(it, "n1")
+
+
+def announce(it: Lab, words: str) -> None:
+    """Without crm_resource, the change ends after its announcement."""
+    it.on("n1", "mount", "--bind", "/bin/false", "/usr/sbin/crm_resource")
+    again(it, "n1", words)
+    it.on("n1", "umount", "/usr/sbin/crm_resource")
 
 
 def test_contract(it: Lab, report: Report) -> None:
@@ -175,9 +186,25 @@ def test_contract(it: Lab, report: Report) -> None:
     leaves_nothing(it, report)
     await_standbys(it)
     report.command("a standby does not take another contract for done", again(it, "n2", "contract set --k=1"), code=1, prints="the primary, n1")
+    report.command("a change that has taken effect is not cancelled", again(it, "n1", "contract set --abort"), code=1, prints="has taken effect")
+    announce(it, "contract set --k=1")
+    report.command("the change is cancelled", again(it, "n1", "contract set --abort"), prints="still in force: ANY 2")
+    report.command("the cancellation is done", again(it, "n1", "contract set --abort"), prints="No contract change is in progress")
+    announce(it, "contract set --k=1")
+    promote(it, "n2")
+    await_standbys(it)
+    for words in "contract set --k=1", "contract set --abort":
+        report.command("the former primary names the new one for " + words, again(it, "n1", words), code=1, prints="on the primary, n2")
+    report.command("the new primary has nothing to cancel", again(it, "n2", "contract set --abort"), prints="still in force: ANY 2")
+    report.command("the new primary completes the change", again(it, "n2", "contract set --k=1"), prints="in force: ANY 1")
+    report.command("it is done on the former primary", again(it, "n1", "contract set --k=1"), prints="already in force")
+    leaves_nothing(it, report)
+    promote(it, "n1")
+    report.check("the files of an expired join token are gone", it.becomes(lambda: "invitation" not in it.on("n1", "ls", STATE).stdout))
 
 
 def test_accept_loss(it: Lab, report: Report) -> None:
+    await_standbys(it)
     it.contract_set("n1", "--k=0")
     it.wait_for("both standbys stream", lambda: it.streaming("n1") == 2)
     it.run("wait", "idle")

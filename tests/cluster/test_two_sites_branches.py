@@ -345,12 +345,18 @@ def lost_after_removal(report: Report) -> None:
         report.check("removed: a site that is not removed cannot be forgotten", said(it, primary, "site", "forget", "a", "--yes")[0] == 1)
         it.on(primary, "vouch", "site", "remove", "a", "--yes", timeout=200)
         it.wait_for("each node warns", lambda: all(sites.says(it, node, "vouch site forget a") for node in B))
+        for node in B:
+            code, text = said(it, node, "site", "remove", "a", "--yes")
+            report.check("removed: the repeated removal is done on " + node, code == 0 and "only one site" in text, text)
         sites.power(it, "off", *B)
         sites.power(it, "on", *B)
         report.check("removed: a cold start does not wait for the removed site", rows(it, writer(it, B), "at-b") == 100)
         code, text = said(it, "n4", "site", "forget", "a", "--yes")
         report.check("removed: vouch site forget ends the warning", code == 0 and it.becomes(
             lambda: not any(sites.says(it, node, "was removed") for node in B)), text)
+        for node in B:
+            code, text = said(it, node, "site", "forget", "a", "--yes")
+            report.check("removed: the repeated command is done on " + node, code == 0 and "Nothing was changed" in text, text)
 
 
 def both_remove(report: Report) -> None:

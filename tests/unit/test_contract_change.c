@@ -155,6 +155,8 @@ static void nothing_under_way_is_nothing_to_abort(void **state)
 	(void)state;
 	facts.abort = 1;
 	refused(&facts, VOUCH_E_STATE, "nothing to abort");
+	facts.is_cancelled = 1;
+	step_is(&facts, VOUCH_CHANGE_NOTHING);
 }
 
 static void impossible_wishes_are_refused(void **state)

@@ -4,6 +4,7 @@
 #include "commands/contract/contract_setting.h"
 #include "authority/policy.h"
 #include "commands/progress_wait.h"
+#include "common/json.h"
 #include "records/authority/amendment.h"
 #include "records/authority/cluster_records.h"
 #include "summary/phrases.h"
@@ -264,6 +265,23 @@ static enum vouch_error_code cluster_observe(struct contract_setting *it)
 	return unaware_find(it);
 }
 
+/* Returns false if this node's last change has taken effect. A script must not
+ * take that change for cancelled, although none is in progress. */
+static int is_cancelled(const struct contract_setting *it)
+{
+	VOUCH_OWNED_JSON(record) = NULL;
+	char text[VOUCH_TERMS_TEXT_SIZE];
+	const enum vouch_error_code code =
+		vouch__journal_find(it->context.journal, VOUCH_RECORD_CONTRACT,
+				    NULL, NULL, &record, VOUCH_IGNORED);
+
+	if (code != VOUCH_OK)
+		return code == VOUCH_E_NOT_FOUND;
+	vouch__terms_text(&it->facts.log.in_force, text);
+	return strcmp(vouch__json_text(record, "step"), "taken back") == 0 ||
+	       strcmp(vouch__json_text(record, "contract"), text) != 0;
+}
+
 enum vouch_error_code contract_facts_read(struct contract_setting *it)
 {
 	struct vouch_change_facts *facts = &it->facts;
@@ -288,6 +306,7 @@ enum vouch_error_code contract_facts_read(struct contract_setting *it)
 			     vouch__policy_has_lowered(it->config) ||
 			     vouch__policy_has_revoked(it->config, NULL);
 	facts->log = it->snapshot.contract;
+	facts->is_cancelled = facts->abort && is_cancelled(it);
 	facts->streaming = contract_streaming(&it->snapshot, &facts->wanted);
 	facts->keeping =
 		contract_streaming(&it->snapshot, &facts->log.in_force);
@@ -399,9 +418,12 @@ void contract_result_say(struct vouch_call *call,
 	vouch__terms_phrase(&result->terms, phrase);
 	vouch__summary_say(summary, "", "Each commit %swaits for %s%s.",
 			   result->is_aborted ? "still " : "", phrase,
-			   result->is_unchanged ? " already"
-			   : result->is_aborted ? ""
-						: " now");
+			   result->is_aborted	  ? ""
+			   : result->is_unchanged ? " already"
+						  : " now");
+	if (result->is_aborted && result->is_unchanged)
+		vouch__summary_say(summary, "",
+				   "No contract change is in progress.");
 	if (result->terms.k > 0)
 		return;
 	vouch__summary_say(summary, "k = 0",

@@ -459,12 +459,14 @@ static enum vouch_error_code run(struct contract_setting *it,
 	VOUCH_TRY(contract_other_primary_find(it->call, &it->context, grant,
 					      &it->error));
 	if (grant->epoch != 0) {
+		/* A command on the new primary would leave this failure. */
+		if (was_interrupted(it))
+			contract_restart_forget(it);
 		VOUCH_TRY(contract_elsewhere_end(grant, is_granted(it, grant),
 						 result, &it->error));
-		if (!was_interrupted(it))
-			return VOUCH_OK;
-		contract_restart_forget(it);
-		return contract_journal(it, "confirmed", &result->terms);
+		return was_interrupted(it) ? contract_journal(it, "confirmed",
+							      &result->terms)
+					   : VOUCH_OK;
 	}
 	it->deadline = vouch__call_deadline(it->call, WAIT_MS);
 	VOUCH_TRY(facts_lock(it));

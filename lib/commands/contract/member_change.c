@@ -577,12 +577,6 @@ static enum vouch_error_code invitation_check(struct change *it)
 	it->deadline = vouch__deadline_in(QUERY_MS);
 	VOUCH_TRY(newcomer_check(it));
 	VOUCH_TRY(list_check(it));
-	if (it->is_listed && !vouch__policy_omits(it->config, it->member.name))
-		return VOUCH_FAIL(
-			it, STATE,
-			"%s is already a member. To replace its machine, "
-			"run: vouch setup --invite",
-			it->member.name);
 	if (it->terms.k > (int)it->terms.member_count)
 		return VOUCH_FAIL(it, STATE,
 				  "--k is more than the number of standbys");
@@ -870,6 +864,35 @@ elsewhere_end(struct change *it, const struct vouch_cluster_grant *grant)
 	return it->call->dry_run ? VOUCH_OK : addition_end(it);
 }
 
+/* The record of an addition stays until the new contract is complete. */
+static enum vouch_error_code member_invite(struct change *it)
+{
+	VOUCH_TRY(terms_choose(it));
+	if (!it->is_listed || !has_address(&it->present, &it->member) ||
+	    (vouch__policy_omits(it->config, it->member.name) &&
+	     !has_joined(it))) {
+		it->is_live |= it->is_listed && it->config->loads_module;
+		return vouch__steps_run(&it->steps, &invitation, it);
+	}
+	if (vouch__policy_omits(it->config, it->member.name) ||
+	    it->addition.is_due)
+		return member_add(it);
+	if (it->terms.k != vouch__policy_full_k(it->config))
+		return VOUCH_FAIL(it, STATE,
+				  "%s is already a member. To change k, run: "
+				  "vouch contract set --k=%d",
+				  it->member.name, it->terms.k);
+	vouch__summary_say(&it->call->summary, "",
+			   "%s is already a member of %s. Nothing was changed.",
+			   it->member.name, it->config->name);
+	vouch__summary_say(
+		&it->call->summary, "",
+		"To replace its machine, run on %s:", it->config->node);
+	vouch__summary_type(&it->call->summary, it->config->node,
+			    "vouch setup --invite");
+	return VOUCH_OK;
+}
+
 static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 {
 	VOUCH_LOCAL(struct vouch_cluster_grant, other);
@@ -907,11 +930,8 @@ static enum vouch_error_code run(struct change *it, enum vouch_member_verb verb)
 	if (other->epoch != 0 && (it->stays || !is_own(it)))
 		return elsewhere_end(it, other);
 	it->is_live = can_be_live(it);
-	if (verb == VOUCH_MEMBER_INVITE &&
-	    (terms_choose(it) != VOUCH_OK || !has_joined(it))) {
-		it->is_live |= it->is_listed && it->config->loads_module;
-		return vouch__steps_run(&it->steps, &invitation, it);
-	}
+	if (verb == VOUCH_MEMBER_INVITE)
+		return member_invite(it);
 	return it->stays ? member_add(it) : member_remove(it);
 }
 

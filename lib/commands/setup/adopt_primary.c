@@ -10,6 +10,8 @@
 #include "common/config.h"
 #include "engines/postgresql/unprivileged.h"
 #include "records/authority/cluster_records.h"
+#include "records/authority/marker.h"
+#include "standby/rejoin.h"
 #include "storage/state_file.h"
 #include "summary/phrases.h"
 
@@ -18,6 +20,7 @@ struct adoption {
 	struct vouch_context context;
 	struct vouch_deadline deadline;
 	struct vouch_adopted adopted;
+	int is_done;	/* an earlier command has adopted the database */
 	int is_planned; /* vouch setup has shown and confirmed the impact */
 	struct vouch_error error;
 };
@@ -102,6 +105,33 @@ static enum vouch_error_code k_choose(struct adoption *adoption)
 	return VOUCH_OK;
 }
 
+/* Returns true if the only primary runs under that grant. After a promotion by
+ * another manager, the records prove nothing. The adoption's own grant precedes
+ * the marker, which completes the adoption. */
+static int is_in_force(struct adoption *adoption,
+		       const struct vouch_cluster_grant *grant)
+{
+	VOUCH_LOCAL_ARRAY(struct vouch_probe, probes, VOUCH_NODES_MAX);
+	const struct vouch_config *config = &adoption->call->config;
+	const struct vouch_probe *primary;
+	struct vouch_marker marker;
+	uint32_t at;
+
+	members_ask(&adoption->context, adoption->deadline, probes);
+	if (vouch__primaries_find(probes, config->member_count,
+				  config->member_count, &at) != 1)
+		return 0;
+	primary = &probes[at];
+	if (strcmp(config->members[at].name, grant->holder) != 0 ||
+	    primary->epoch != grant->epoch ||
+	    primary->epoch_timeline != primary->timeline)
+		return 0;
+	if (grant->epoch > VOUCH_FIRST_EPOCH)
+		return strcmp(primary->incarnation, grant->incarnation) == 0;
+	return vouch__marker_read(config, &marker, VOUCH_IGNORED) == VOUCH_OK &&
+	       strcmp(marker.incarnation, grant->incarnation) == 0;
+}
+
 /* The kernel's first veto on a standby would advise making it a primary. */
 static enum vouch_error_code first_check(struct adoption *adoption)
 {
@@ -113,16 +143,25 @@ static enum vouch_error_code first_check(struct adoption *adoption)
 		context, adoption->deadline, &adoption->error);
 
 	if (code == VOUCH_OK ||
-	    (context->engine->local_observe(context->config, adoption->deadline,
-					    &local,
-					    VOUCH_IGNORED) == VOUCH_OK &&
-	     local.state == VOUCH_RUN_WRITABLE) ||
 	    vouch__granted_read(context, adoption->deadline, granted,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return code;
 	last = VOUCH_LAST_GRANT(granted, HAPPENED);
-	if (!last || last->epoch == VOUCH_FIRST_EPOCH ||
-	    (context->cluster && granted->from_cluster == 0))
+	if (!last || (context->cluster_ops && granted->from_cluster == 0))
+		return code;
+	adoption->is_done = is_in_force(adoption, last);
+	if (adoption->is_done) {
+		vouch__summary_say(&adoption->call->summary, "",
+				   "%s is already adopted, and %s is the "
+				   "primary. Nothing was changed.",
+				   context->config->name, last->holder);
+		return VOUCH_OK;
+	}
+	if (last->epoch == VOUCH_FIRST_EPOCH ||
+	    (context->engine->local_observe(context->config, adoption->deadline,
+					    &local,
+					    VOUCH_IGNORED) == VOUCH_OK &&
+	     local.state == VOUCH_RUN_WRITABLE))
 		return code;
 	return VOUCH_FAIL(
 		adoption, STATE,
@@ -139,6 +178,8 @@ static enum vouch_error_code adopt(struct adoption *adoption)
 
 	if (!adoption->is_planned)
 		VOUCH_TRY(first_check(adoption));
+	if (adoption->is_done)
+		return VOUCH_OK;
 	/* The adopted server is restarted, and must then be promoted again. */
 	if (!adoption->is_planned && config->loads_module)
 		VOUCH_TRY(vouch__pg_module_require(config, error));
@@ -222,7 +263,8 @@ enum vouch_error_code vouch__adopt_primary(struct vouch_call *call,
 	VOUCH_LOCAL(struct adoption, adoption);
 
 	VOUCH_TRY(adoption_run(adoption, call, error));
-	done_say(adoption);
+	if (!adoption->is_done)
+		done_say(adoption);
 	*timeline = adoption->adopted.local.timeline;
 	return VOUCH_OK;
 }

@@ -56,7 +56,7 @@ vouch__site_add(struct vouch_call *call,
 		struct vouch_error *error);
 
 /* Adopts the primary of a configured call, and returns the recorded timeline.
- */
+ * That is 0 if the database was adopted already. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__adopt_primary(struct vouch_call *call, uint32_t *timeline,
 		     struct vouch_error *error);

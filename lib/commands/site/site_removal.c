@@ -200,8 +200,17 @@ static const struct vouch_procedure forget_procedure = {
 
 enum vouch_error_code site_forget(struct site_run *it)
 {
-	struct vouch_sites sites;
+	struct vouch_sites sites = { 0 };
 
+	/* The record of a forgotten site has only this site's name. */
+	if (!vouch__site_is_watched(it->config, &sites) &&
+	    sites.own[0] != '\0' && sites.other[0] == '\0' &&
+	    strcmp(sites.own, it->argument) != 0) {
+		vouch__summary_say(&it->call->summary, "",
+				   "vouch no longer checks any other site. "
+				   "Nothing was changed.");
+		return VOUCH_OK;
+	}
 	VOUCH_TRY(forget_check(it, &sites));
 	return vouch__steps_run(&it->steps, &forget_procedure, it);
 }
