@@ -18,7 +18,6 @@ from typing import Callable, Iterator, NamedTuple
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
-from fresh import PGDATA  # noqa: E402
 from interrupting import MEANS, interrupt, process_name  # noqa: E402
 from labtest import PG_BIN, Failed, Lab, Report  # noqa: E402
 from policies import Pair  # noqa: E402
@@ -27,8 +26,8 @@ import vouchlab.lab  # noqa: E402
 import vouchlab.nodes  # noqa: E402
 
 NODE = "n1"  # it diverges once, and gets that data directory back before each case
-HOME = "/var/lib/postgresql"
-SPACE, STATE = HOME + "/space", "/var/lib/vouch/pgsql"
+HOME = vouchlab.lab.PGDATA  # a tmpfs, which is cheaper; a power cut in the lab loses no cached write on a disk either
+PGDATA, SPACE, STATE = HOME + "/main", HOME + "/space", "/var/lib/vouch/pgsql"
 CLONE = ("crm_resource", "--resource", "pgsql-clone", "--node", NODE)
 ATTEMPTS = 3  # to hit a point that lasts milliseconds
 # A slow restore has children in a process group and in a session of their own, which keep writing old files.
@@ -76,7 +75,7 @@ class Cluster:
     def __init__(self, it: Lab, has_tablespace: bool) -> None:
         self.it, self.clone_command = it, ""
         # Each base backup begins a WAL segment, and each rewind copies all of the primary's segments.
-        self.shell("pg_createcluster --start --locale=C.UTF-8 %s main -- --no-sync --data-checksums --wal-segsize=1" % fresh.MAJOR)
+        self.shell("pg_createcluster --start --locale=C.UTF-8 -d %s %s main -- --data-checksums --wal-segsize=1" % (PGDATA, fresh.MAJOR))
         token = fresh.scripted(it, NODE, "setup")["word"]
         for node in fresh.NODES:
             it.on(node, "install", "-d", "-m", "700", "-o", "postgres", SPACE)
@@ -241,7 +240,7 @@ def main() -> int:
         # A case that leaves the cluster in an unknown state costs a new lab.
         while count := len(left):
             try:
-                with fresh.fresh_lab("cl", "--frugal", "--stonith-action", "off", servers=False) as it:
+                with fresh.fresh_lab("cl", "--frugal", "--data-disk", "2G", "--stonith-action", "off", servers=False) as it:
                     cases_run(Cluster(it, has_tablespace), left, report, options.results)
             except Failed:
                 if len(left) == count:
