@@ -22,6 +22,7 @@ from interrupting import MEANS, interrupt, process_name  # noqa: E402
 from labtest import PG_BIN, Failed, Lab, Report  # noqa: E402
 from policies import Pair  # noqa: E402
 from standbys import stopped  # noqa: E402
+import vouchlab.database  # noqa: E402
 import vouchlab.lab  # noqa: E402
 import vouchlab.nodes  # noqa: E402
 
@@ -79,8 +80,7 @@ class Cluster:
         token = fresh.scripted(it, NODE, "setup")["word"]
         for node in fresh.NODES:
             it.on(node, "install", "-d", "-m", "700", "-o", "postgres", SPACE)
-        for node in fresh.NODES[1:]:
-            fresh.join(it, node, token)
+        vouchlab.database.in_parallel(lambda node: fresh.join(it, node, token), fresh.NODES[1:])
         if has_tablespace:
             it.sql(NODE, "create tablespace space location '%s'" % SPACE)
         it.sql(NODE, "create extension amcheck; create table blocked (i int);"
@@ -120,10 +120,14 @@ class Cluster:
         self.it.on(self.primary, "cibadmin", "--delete", "--xpath", "//rsc_location[@id='cli-ban-pgsql-clone-on-n1']", check=False)
 
     @contextlib.contextmanager
-    def rule(self, node: str, rule: str) -> Iterator[None]:
-        """Applies a firewall rule to what PostgreSQL on that node sends to the tested node."""
-        self.it.on(node, "nft", "add table inet campaign; add chain inet campaign out { type filter hook output priority 0; }" + (
-            "; add rule inet campaign out ip daddr %s tcp sport 5432 %s" % (self.address(NODE), rule) if rule else ""))
+    def rule(self, node: str, hook: str, rule: str) -> Iterator[None]:
+        """Applies a firewall rule, if there is one, to the traffic between PostgreSQL on that node and the tested node."""
+        if not rule:
+            yield
+            return
+        match = ("ip daddr %s tcp sport 5432" if hook == "output" else "ip saddr %s tcp dport 5432") % self.address(NODE)
+        self.it.on(node, "nft", "add table inet campaign; add chain inet campaign one { type filter hook %s priority 0; }; "
+                   "add rule inet campaign one %s %s" % (hook, match, rule))
         try:
             yield
         finally:
@@ -182,10 +186,11 @@ class Cluster:
         words, token = way.words.split(), ""
         if way.words == "join":
             words, token = ["join", self.primary, "--token-file=-"], fresh.scripted(self.it, self.primary, "setup", "--invite")["word"]
-        with self.rule(self.third, "" if way.has_third else "reject with tcp reset"):
+        with self.rule(self.third, "input", "" if way.has_third else "reject with tcp reset"):
             is_slow = point == "tool"
             self.shell("touch %s/slow" % HOME if is_slow else ":")
-            with self.rule(self.primary, "limit rate over 300 kbytes/second burst 2 mbytes drop" if is_slow and not way.clone_command else ""):
+            with self.rule(self.primary, "output",
+                           "limit rate over 300 kbytes/second burst 2 mbytes drop" if is_slow and not way.clone_command else ""):
                 first = interrupt(self.it, NODE, words, self.trigger(point), means, token)
             if means == "power" and first.processes:
                 self.power_on()
