@@ -338,10 +338,33 @@ static enum vouch_error_code confirm(struct contract_setting *it)
 		&it->error);
 }
 
+/* Returns true if this node has begun a change with a restart, and has not
+ * recorded its end. */
+static int was_interrupted(const struct contract_setting *it)
+{
+	VOUCH_OWNED_JSON(record) = NULL;
+
+	return !it->call->dry_run &&
+	       vouch__journal_find(it->context.journal, VOUCH_RECORD_CONTRACT,
+				   NULL, NULL, &record,
+				   VOUCH_IGNORED) == VOUCH_OK &&
+	       vouch__starts_with(vouch__json_text(record, "step"),
+				  "announced");
+}
+
+/* The promotion that an interrupted command has requested keeps the lock for a
+ * while after the server accepts writes. */
 static enum vouch_error_code facts_lock(struct contract_setting *it)
 {
-	VOUCH_TRY(vouch__lock_take(it->config, "contract-change", &it->lock,
-				   &it->error));
+	enum vouch_error_code code;
+
+	do
+		code = vouch__lock_take(it->config, "contract-change",
+					&it->lock, &it->error);
+	while (code == VOUCH_E_BUSY && was_interrupted(it) &&
+	       vouch__pacemaker_is_busy(&it->context) &&
+	       vouch__wait(it->deadline, PAUSE_MS));
+	VOUCH_TRY(code);
 	/* The previous owner of the lock may have made a live change. */
 	VOUCH_TRY(vouch__contract_load(it->config, &it->error));
 	return contract_facts_read(it);
@@ -432,20 +455,6 @@ static int is_granted(const struct contract_setting *it,
 	return !it->facts.abort && grant->amendment.full_k == 0 &&
 	       grant->amendment.revoked[0] == '\0' &&
 	       vouch__terms_equal(&granted, &it->facts.wanted);
-}
-
-/* Returns true if this node has begun a change with a restart, and has not
- * recorded its end. */
-static int was_interrupted(const struct contract_setting *it)
-{
-	VOUCH_OWNED_JSON(record) = NULL;
-
-	return !it->call->dry_run &&
-	       vouch__journal_find(it->context.journal, VOUCH_RECORD_CONTRACT,
-				   NULL, NULL, &record,
-				   VOUCH_IGNORED) == VOUCH_OK &&
-	       vouch__starts_with(vouch__json_text(record, "step"),
-				  "announced");
 }
 
 static enum vouch_error_code run(struct contract_setting *it,
