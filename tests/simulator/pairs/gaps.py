@@ -9,7 +9,6 @@ UNSUPPORTED = (
     "A member is a remote node",
     "The clone lacks `notify=true`",
     "`record-pending=false` is set",
-    "A node missed `vouch leave`",
 )
 
 # These promotions would do their harm only later. Each row has a counterexample in judge/harmful.py, which lifts its veto.
