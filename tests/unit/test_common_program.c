@@ -160,7 +160,8 @@ static void nothing_survives_the_exit_or_the_deadline(void **state)
 		pid_t child, ids[ESCAPED];
 		int ends[2], input[2], status;
 
-		assert_int_equal(pipe(ends) || pipe(input), 0);
+		assert_int_equal(pipe(ends), 0);
+		assert_int_equal(pipe(input), 0);
 		child = script_start(
 			(struct vouch_program){ .input = input[0],
 						.output = ends[1] },

@@ -335,7 +335,7 @@ int vouch__cib_score_read(const xmlNode *cib, const char *resource,
 
 	if (!published.found || (published.text && !*published.text))
 		return 0; /* or it was deleted */
-	if (!vouch__value_score(published.text, score))
+	if (!published.text || !vouch__value_score(published.text, score))
 		return -1;
 	if (strcmp(published.text, VOUCH_SCORE_NO_READERS_TEXT) == 0)
 		*score = VOUCH_SCORE_NO_READERS;
