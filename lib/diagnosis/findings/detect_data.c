@@ -30,10 +30,11 @@ static void advice_make(const struct look *snapshot, uint8_t node,
 			       "Make another node the primary with 'vouch %s'",
 			       is_alone(snapshot) ? "promote" : "switchover");
 	else if (facts->reports[node].missing.may_return)
-		(void)snprintf(first, VOUCH_TEXT_SIZE,
-			       "If a disk is not mounted on %s, mount it, and "
-			       "run there '%.100s'",
-			       name, command);
+		vouch__append(first, VOUCH_TEXT_SIZE, "",
+			      "If the disk of %.100s is not mounted on %s, "
+			      "mount it, and run there '%s'",
+			      facts->reports[node].missing.place, name,
+			      command);
 	(void)snprintf(then, VOUCH_TEXT_SIZE, "%s %s%s, run there:",
 		       primary == node ? "Then, to re-clone"
 		       : first[0]      ? "Otherwise, to re-clone"
