@@ -117,6 +117,10 @@ enum vouch_error_code vouch__pg_directories_expect(struct vouch_pg_search *it)
 
 	VOUCH_EACH (name, present, VOUCH_COUNT(present))
 		VOUCH_TRY(path_expect(it, none, *name));
+	/* A restored backup may get all its WAL from the archive. */
+	if (it->gap_count == 0 && vouch__pg_is_void(it->config, "pg_wal") &&
+	    vouch__pg_file_is_missing(it->config, "backup_label"))
+		VOUCH_TRY(gap_add(it, none, "pg_wal"));
 	VOUCH_EACH (name, filled, VOUCH_COUNT(filled)) {
 		if (!vouch__pg_is_void(it->config, *name))
 			continue;
