@@ -52,7 +52,6 @@ NODES = {
     "power_off": "a failover; `replay` and `decide`",
     "refusals": "quorum",
     "advised_password": "`password`",
-    "incomplete": "a node that lacks data files",
 }
 UPGRADES = {
     "json_fields": "the JSON of each earlier release; `files`",
