@@ -21,7 +21,6 @@
 #include "standby/running_command.h"
 #include "standby/standby.h"
 #include "storage/state_file.h"
-#include "storage/syscalls.h"
 
 enum { COLLATION_MS = 2000 };
 
@@ -305,22 +304,6 @@ enum ocf_exitcode agent_password_serve(struct agent *agent)
 		       : PCMK_OCF_UNKNOWN_ERROR;
 }
 
-/* A revocation removes the files of a join token only on the present primary,
- * and a token that expires is never revoked. */
-static void invitation_expire(const struct vouch_config *config,
-			      enum vouch_state_file file)
-{
-	VOUCH_OWNED_FD(directory) = -1;
-
-	/* After a failure, the next renewal tries again. */
-	if (vouch__state_written_s(config, file) != 0 &&
-	    vouch__state_is_older(config, file, VOUCH_INVITATION_LASTS_S) &&
-	    AGENT_WARN(
-		    vouch__state_directory_open(config, &directory, &warning)))
-		(void)vouch__syscalls->unlink(directory,
-					      vouch__state_files[file].name);
-}
-
 enum ocf_exitcode agent_renew(struct agent *agent)
 {
 	struct vouch_context context = { .progress = agent_log };
@@ -352,8 +335,13 @@ enum ocf_exitcode agent_renew(struct agent *agent)
 	vouch__context_close(&context);
 	checks_publish(agent, 1);
 	agent_password_request(agent);
-	invitation_expire(&agent->config, VOUCH_FILE_INVITATION);
-	invitation_expire(&agent->config, VOUCH_FILE_INVITATION_FILES);
+	/* A revocation removes the files of a join token only on the present
+	 * primary, and a token that expires is never revoked. */
+	AGENT_WARN(vouch__state_expire(&agent->config, VOUCH_FILE_INVITATION,
+				       VOUCH_INVITATION_LASTS_S, &warning));
+	AGENT_WARN(vouch__state_expire(&agent->config,
+				       VOUCH_FILE_INVITATION_FILES,
+				       VOUCH_INVITATION_LASTS_S, &warning));
 	vouch__questions_end(agent->engine);
 	if (code == VOUCH_OK) {
 		writers_record(agent);

@@ -424,6 +424,24 @@ enum vouch_answer vouch__state_is_there(const struct vouch_config *config,
 	return code == VOUCH_E_NOT_FOUND ? VOUCH_NO : VOUCH_UNKNOWN;
 }
 
+enum vouch_error_code vouch__state_expire(const struct vouch_config *config,
+					  enum vouch_state_file file,
+					  int seconds,
+					  struct vouch_error *error)
+{
+	const char *name = vouch__state_files[file].name;
+	VOUCH_OWNED_FD(directory) = -1;
+
+	if (vouch__state_written_s(config, file) == 0 ||
+	    !vouch__state_is_older(config, file, seconds))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__state_directory_open(config, &directory, error));
+	if (vouch__syscalls->unlink(directory, name) != 0 && errno != ENOENT)
+		return vouch__state_failed(config, name, "could not remove",
+					   error);
+	return VOUCH_OK;
+}
+
 enum vouch_error_code vouch__state_forget(const struct vouch_config *config,
 					  enum vouch_state_file file,
 					  struct vouch_error *error)

@@ -50,6 +50,11 @@ vouch__state_store(const struct vouch_config *config,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_remove(const struct vouch_config *config,
 		    enum vouch_state_file file, struct vouch_error *error);
+/* Removes a file of any format that was written more than `seconds` ago. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__state_expire(const struct vouch_config *config,
+		    enum vouch_state_file file, int seconds,
+		    struct vouch_error *error);
 /* Removes a file that seldom exists. An absent file causes no write. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__state_forget(const struct vouch_config *config,
