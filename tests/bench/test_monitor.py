@@ -24,10 +24,10 @@ FORBIDDEN = re.compile(r"lib(crm|cib|stonithd|pe_|pacemaker|cmap|quorum|cpg|xml2
 
 # Runs inside a node: both commands in turn, CPU time of each finished child.
 MEASURE = r"""
-import os, sys
+import os, sys, time
 runs, environment = int(sys.argv[1]), dict(os.environ)
 def cpu(argv):
-    pid = os.fork()
+    began, pid = time.monotonic(), os.fork()
     if pid == 0:
         null = os.open("/dev/null", os.O_RDWR)
         for fd in (0, 1, 2):
@@ -36,13 +36,13 @@ def cpu(argv):
             os.setgid(int(sys.argv[4])); os.setuid(int(sys.argv[3]))
         os.execve(argv[0], argv, environment)
     _, status, used = os.wait4(pid, 0)
-    return os.waitstatus_to_exitcode(status), used.ru_utime + used.ru_stime
+    return os.waitstatus_to_exitcode(status), used.ru_utime + used.ru_stime, time.monotonic() - began
 bare = [sys.argv[2], "host=/run/postgresql dbname=postgres user=postgres"]
 agent = [sys.argv[5], "monitor"]
 for i in range(runs + 2):
     a, b = cpu(agent), cpu(bare)
     if i >= 2:
-        print(a[0], b[0], a[1] * 1000, b[1] * 1000)
+        print(a[0], b[0], a[1] * 1000, b[1] * 1000, a[2] * 1000)
 """
 
 
@@ -57,7 +57,7 @@ def environment(it, node):
 
 
 def sample(it, node, runs):
-    """Returns for each run the exit codes and the CPU times of the monitor and of the bare query."""
+    """Returns for each run the exit codes and the CPU times of the monitor and of the bare query, and the monitor's duration."""
     import pwd
     user = pwd.getpwnam("postgres")
     bare = "/run/connect_query"
@@ -178,9 +178,10 @@ def beside(report):
             rounds = [{it: sample(it, node, 10) for it in (ours, other)[::-1 if number % 2 else 1]} for number in range(RUNS)]
             report.check("monitor (%s): both commits answer as they should" % role,
                          all(row[0] == rc for one in rounds for rows in one.values() for row in rows), rounds[0])
-            times = [[statistics.median(float(row[2]) for row in one[it]) for it in (ours, other)] for one in rounds]
-            print("   monitor (%s): CPU time relative to the other commit: %s, median and quartiles of %d rounds" %
-                  (role, floor_ratios.quartiles([one / two for one, two in times], ""), RUNS), flush=True)
+            for column, what in ((2, "CPU time"), (4, "duration")):
+                times = [[statistics.median(float(row[column]) for row in one[it]) for it in (ours, other)] for one in rounds]
+                print("   monitor (%s): %s relative to the other commit: %s, median and quartiles of %d rounds" %
+                      (role, what, floor_ratios.quartiles([one / two for one, two in times], ""), RUNS), flush=True)
 
 
 def monitor(report):
