@@ -429,7 +429,12 @@ static enum vouch_error_code part_finish(const struct part *part)
 	mode_t mode;
 
 	VOUCH_TRY(duplicate_remove(part));
-	VOUCH_TRY(vouch__tree_rename(part->files, part->staging, finished));
+	/* A dropped tablespace may share its location with a new one. */
+	VOUCH_TRY(vouch__tree_mode(part->files, finished, VOUCH_FOLLOW_NONE,
+				   &mode));
+	if (mode == 0 || access(part->staging, F_OK) == 0)
+		VOUCH_TRY(vouch__tree_rename(part->files, part->staging,
+					     finished));
 	VOUCH_TRY(vouch__tree_mode(part->files, part->link, VOUCH_FOLLOW_NONE,
 				   &mode));
 	return mode == 0
