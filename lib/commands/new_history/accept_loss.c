@@ -157,8 +157,13 @@ static enum vouch_error_code prepare(struct new_history *it, const char *chosen)
 	it->branch.kind = VOUCH_KIND_RESTORE;
 	VOUCH_TRY(vouch__branch_collect(&it->branch));
 	VOUCH_TRY(primary_check(it, chosen));
-	VOUCH_TRY(vouch__branch_preview(&it->branch, VOUCH_BEFORE_STOP));
 	own = &evidence->nodes[evidence->request.candidate].probe;
+	/* Rule 697 would not say why the directory could not be checked. */
+	if (own->condition != VOUCH_PRESENT &&
+	    (evidence->claim.unchecked == VOUCH_YES ||
+	     vouch__rejoin_was_cut_off(it->config) != VOUCH_NO))
+		VOUCH_TRY(directory_check(it, &is_replaced));
+	VOUCH_TRY(vouch__branch_preview(&it->branch, VOUCH_BEFORE_STOP));
 	if (own->condition == VOUCH_PRESENT && own->incarnation[0] != '\0')
 		VOUCH_TRY(loss_prepare(it));
 	else if (own->in_recovery == VOUCH_YES)
