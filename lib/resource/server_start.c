@@ -5,6 +5,7 @@
  */
 #include "authority/held_reads.h"
 #include "resource/crash.h"
+#include "resource/worker/jobs.h"
 #include "resource/machine/run.h"
 #include "authority/promotion.h"
 #include "authority/seal.h"
@@ -71,6 +72,8 @@ static enum vouch_error_code data_check(struct vouch_context *context,
 	agent_log(text);
 	if (!agent->guards)
 		vouch__score_bar(context, agent->deadline);
+	/* The other nodes learn the cause even if the start fails. */
+	agent_job_request(AGENT_JOB_READINESS);
 	return VOUCH_OK;
 }
 
