@@ -94,7 +94,7 @@ def moved(db: Database, report: Report) -> None:
     report.check("a restart with a switchover names the statistics", STATISTICS in db.vouch("n1", "restart", "--dry-run"))
     existing.switchover(db)
     before = db.sql(dead)
-    db.shell("n2", re.findall(STATISTICS + ".*? run on n2: (.*? -h '.*?')", db.printed["switchover"])[0])
+    db.shell("n2", re.findall(STATISTICS + ".*? run on n2: (.*? -h [^ \n]+)", db.printed["switchover"])[0])
     report.check("the switchover's command shows autovacuum the dead rows", before == "0" and db.it.becomes(lambda: db.sql(dead) == "500"))
     db.sql("grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),"
            " pg_read_binary_file(text, bigint, bigint, boolean) to vouch", "checkpoint", database="vouch_records")
