@@ -12,6 +12,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -203,9 +204,14 @@ static void a_hang_ends_in_time(void **state)
 	int output = 2;
 
 	(void)state;
+	assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 1), 0);
 	assert_int_equal(run(hangs, &output, 200, &error), VOUCH_E_TIMEOUT);
 	assert_int_not_equal(vouch__deadline_left_ms(limit), 0);
 	assert_int_equal(output, 2);
+	limit = vouch__deadline_in(20000);
+	while (waitpid(-1, NULL, WNOHANG) >= 0 && vouch__wait(limit, 10))
+		;
+	assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 0), 0);
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
 	assert_int_equal(errno, ECHILD);
 	assert_int_equal(run(doubles, &output, 0, &error), VOUCH_E_TIMEOUT);

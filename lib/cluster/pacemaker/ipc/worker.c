@@ -235,7 +235,7 @@ void vouch__worker_drop(struct vouch_worker *worker)
 {
 	if (!worker)
 		return;
-	(void)kill(worker->process, SIGKILL);
+	vouch__program_kill(worker->process);
 	(void)vouch__program_await(worker->process);
 	(void)close(worker->line);
 	release(worker);
