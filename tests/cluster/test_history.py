@@ -13,6 +13,7 @@ from labtest import lab, main  # noqa: E402
 NODES = ("n1", "n2", "n3")
 TIME = r"\d\d:\d\d:\d\d  "
 PAUSE = r"(at most )?\d+(\.\d)? s without writes"
+NO_LOSS = "no data loss, unless an asynchronous writer began during the failure"
 
 
 def told(it, node):
@@ -55,7 +56,7 @@ def lost(report, it):
     it.run("power", "off", "n2")
     it.wait_for("n1 is the primary again", lambda: it.promoted() == "n1")
     it.on("n1", "crm_resource", "--clear", "--resource", "pgsql-clone", "--node", "n3", "--promoted")
-    line = "n1 promoted +n2 was fenced; %s; no data loss" % PAUSE
+    line = "n1 promoted +n2 was fenced; %s; %s" % (PAUSE, NO_LOSS)
     all_tell(report, it, "a failover", ("n1", "n3"), line)
     back(it, "n2", "n1")
     all_tell(report, it, "a failover", NODES, line)
@@ -72,11 +73,11 @@ def refused(report, it, primary):
     it.run("power", "on", primary)
     it.wait_for("%s is the primary again" % primary, lambda: it.promoted() == primary)
     it.wait_for("all follow it", it.all_stream)
-    all_tell(report, it, "its return", NODES, "%s promoted .*no data loss" % primary)
+    all_tell(report, it, "its return", NODES, "%s promoted .*%s" % (primary, NO_LOSS))
 
 
 def history(report):
-    with lab("hi") as it:
+    with lab("hi", "--server-module", "on") as it:
         it.run("workload", "start", "--clients", "2")
         planned(report, it)
         lost(report, it)
