@@ -324,7 +324,8 @@ enum vouch_answer vouch__rejoin_swap_read(const struct vouch_config *config,
 	enum vouch_error_code code;
 	struct begun begun;
 
-	if (!vouch__engine_of(config)->draft_exists(config))
+	if (vouch__state_is_there(config, VOUCH_FILE_REJOIN) == VOUCH_NO ||
+	    !vouch__engine_of(config)->draft_exists(config))
 		return VOUCH_NO;
 	code = vouch__state_read(config, VOUCH_FILE_REJOIN, &json,
 				 VOUCH_IGNORED);
