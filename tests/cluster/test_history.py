@@ -73,7 +73,7 @@ def refused(report, it, primary):
     it.run("power", "on", primary)
     it.wait_for("%s is the primary again" % primary, lambda: it.promoted() == primary)
     it.wait_for("all follow it", it.all_stream)
-    all_tell(report, it, "its return", NODES, "%s promoted .*%s" % (primary, NO_LOSS))
+    all_tell(report, it, "its return", NODES, "%s promoted .*no data loss" % primary)
 
 
 def history(report):

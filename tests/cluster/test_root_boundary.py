@@ -26,6 +26,9 @@ EXCEPTIONS = (
      "they show which parameters apply, and so who the system user is"),
     (("command:join",), ("server",), "the node learns the system user from the primary's reply to the join token"),
     (PLANNERS, ("*.conf", ".", "pg_replslot"), "these commands plan with configuration files and directory listings, and keep their owners"),
+    (("command:rejoin",), ("base", "base/[0-9]", "global", "pg_commit_ts", "pg_logical", "pg_multixact", "pg_multixact/members",
+                           "pg_multixact/offsets", "pg_notify", "pg_serial", "pg_stat", "pg_subtrans", "pg_tblspc", "pg_twophase", "pg_wal",
+                           "pg_wal/archive_status", "pg_xact"), "it lists these directories to keep the administrator's files"),
 )
 Calls = dict[tuple[str, str], set[str]]
 

@@ -214,7 +214,7 @@ def supervised(report):
                        check=True, capture_output=True, cwd="/")
         with open(base + "/pgsql.conf", "w", encoding="utf-8") as out:
             out.write("name=pgsql\nmanager=none\nk=0\nmembers=n1=127.0.0.1 n2=127.0.0.1:{1}\npgdata={0}/data\nsocket_dir={0}\n"
-                      "state_dir={0}/state\nslot_keep=1MB\n".format(base + "/home", absent.getsockname()[1]))
+                      "state_dir={0}/state\nslot_keep=1MB\nserver_module=off\n".format(base + "/home", absent.getsockname()[1]))
         for parent, wanted in (("runsv", "runsv"), ("stolon-keeper", "stolon"), ("pg_autoctl: start/stop postgres", "pg_auto_failover"),
                                ("bash", None)):
             start = "%spostgres -D %s -h '' -k %s/home -c cluster_name=shop; true" % (PG_BIN, data, base)

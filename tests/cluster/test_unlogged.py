@@ -96,10 +96,10 @@ DISCARD = "--discard=replication-slots,unlogged-tables"
 def switchover(report, it):
     psql(it, "n1", "app", "select pg_create_logical_replication_slot('cdc', 'pgoutput')",
          "select pg_create_physical_replication_slot('barman', true)")
-    for node, state in (("n1", "has data"), ("n2", "may have data")):
+    for node in ("n1", "n2"):
         code, said = vouch(it, node, "switchover", "n2", "--yes")
         report.check("on %s, switchover names the table and the slots, and needs --discard" % node, code == 1 and
-                     all(text in said for text in ("app/public.sessions " + state, "slot cdc", "slot barman", DISCARD))
+                     all(text in said for text in ("app/public.sessions has data", "slot cdc", "slot barman", DISCARD))
                      and "idle" not in said and "vouch_n2" not in said and is_primary(it, "n1"), said)
     with subprocess.Popen(inside(it, "n1", "runuser", "-u", "postgres", "--", PG_BIN + "psql", "-Xqd", "app", "-c",
                                  "begin; lock pg_extension; select pg_sleep(600)"), stderr=subprocess.DEVNULL):
@@ -125,12 +125,12 @@ def leave(report, it):
     role = it.sql("n1", "select rolname from pg_roles where rolreplication and not rolsuper and rolname !~ 'join'")
     psql(it, "n1", "app", FILL, "create table orders (id int)", "begin", "insert into orders values (1)", "prepare transaction 'open'")
     psql(it, "n1", "postgres", "create view epochs as select * from pg_vouch.epoch", "create publication p for table pg_vouch.epoch",
-         "create table vouch.notes (id serial primary key)", "create table given as select 1", "alter table given owner to " + role,
+         "set allow_system_table_mods = on", "create table pg_vouch.notes (id serial primary key)", "create table given as select 1", "alter table given owner to " + role,
          "create role reader in role " + role, "select pg_create_physical_replication_slot('vouch_backup')")
     shell(it, "n1", "mv {0}/pg_hba.conf {0}/hba.real; ln -s hba.real {0}/pg_hba.conf; chown root:postgres {0}/hba.real; "
                     "chmod 660 {0}/hba.real".format(ETC))
     code, said = vouch(it, "n1", "leave", "--yes")
-    wanted = ("view public.epochs", "table vouch.notes", "in publication p", "owner of table public.given", "reader loses", "vouch_backup",
+    wanted = ("view public.epochs", "table pg_vouch.notes", "in publication p", "owner of table public.given", "reader loses", "vouch_backup",
               "restart_after_crash changes", "synchronous_standby_names = 'gone'", "--discard=dependent-objects")
     report.check("leave names all that is tied to vouch, and needs --discard", code == 1 and all(text in said for text in wanted) and
                  said.count("is dropped with them") == 3, ([text for text in wanted if text not in said], said))
