@@ -79,7 +79,7 @@ def delayed(it: Lab, report: Report) -> None:
                  it.becomes(lambda: "ALTER SYSTEM" in it.on("n2", "vouch", "status", check=False).stdout) and late(it) == "1h" and
                  it.sql("n3", "select to_regclass('only_on_n3') is null") == "t")
     advice = it.on("n2", "vouch", "status", check=False).stdout
-    it.on("n3", "sh", "-c", next(line for line in advice.splitlines() if "ALTER SYSTEM" in line))
+    it.on("n3", "sh", "-c", next(line for line in advice.splitlines() if "psql" in line))
     report.check("delayed: the command that status prints unblocks commits", it.becomes(lambda: it.streaming("n2") == 1), advice)
     it.sql("n3", "alter system reset recovery_min_apply_delay")
     it.sql("n3", "select pg_reload_conf()")

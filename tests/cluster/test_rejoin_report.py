@@ -74,6 +74,7 @@ def reported(report):
         dump = it.on("n1", "sh", "-c", "cd %s && for f in 0000*; do %spg_waldump $f; done" % (folder, PG_BIN), check=False).stdout
         report.check("report: pg_waldump reads the log beside it", "DELETE" in dump, dump[-500:])
         report.check("report: nobody else can read it", it.on("n1", "stat", "-c%U %a", folder).stdout == "postgres 700\n")
+        it.wait_for("both standbys stream", lambda: it.streaming(it.promoted()) == 2)
         everybody_counts(it)
         report.check("report: n1 follows again, without those changes",
                      it.sql("n1", "select count(*), max(note), min(note) from orders") == "10|old|old")
