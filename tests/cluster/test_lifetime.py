@@ -129,7 +129,7 @@ def old(report):
         done = it.on("n1", "vouch", "--yes", "--output-as=json", "rejoin", timeout=300)
         report.check("old: the diverged node is rewound", json.loads(done.stdout)["how"] == "rewind", done.stdout)
         report.check("old: it is a synchronous standby again, without its extra rows",
-                     it.becomes(lambda: counting(it) == 2) and it.sql("n1", "select count(*) from kept") == "101")
+                     it.becomes(lambda: it.sql("n1", "select count(*) from kept") == "101" and counting(it) == 2))
         it.on(new, "vouch", "--quiet", "--yes", "switchover", "n1", timeout=300)
         report.check("old: and it can be promoted", it.becomes(lambda: primary(it) == "n1"))
 

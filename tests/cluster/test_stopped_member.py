@@ -141,11 +141,11 @@ def former_primary(report):
 
 def called_off(report):
     """The cluster was to stop the primary after its demotion, and promotes it instead: a standby is started first."""
-    with lab("sm") as it:
+    with lab("sm", "--server-module", "off") as it:
         members = it.on("n1", "crm_resource", "--resource", "pgsql", "--get-parameter", "members").stdout.strip()
         agent = ("env", "OCF_RESOURCE_INSTANCE=pgsql", "OCF_RESKEY_pgdata=/var/lib/postgresql/vouch", "OCF_RESKEY_repl_user=vouch",
                  "OCF_RESKEY_members=" + members, "OCF_RESKEY_CRM_meta_on_node=n1", "OCF_RESKEY_CRM_meta_timeout=60000",
-                 "OCF_RESKEY_CRM_meta_notify_stop_uname=n2 n1", "/usr/lib/ocf/resource.d/vouch/postgresql")
+                 "OCF_RESKEY_server_module=off", "OCF_RESKEY_CRM_meta_notify_stop_uname=n2 n1", "/usr/lib/ocf/resource.d/vouch/postgresql")
         it.sql("n1", "insert into acked values (60, 1)")
         it.on("n1", "crm_attribute", "--type=crm_config", "--name=maintenance-mode", "--update=true")
         it.on("n1", "crm_resource", "--wait", timeout=90)
