@@ -106,6 +106,9 @@ def names(report: Report, it: Lab) -> None:
     parameter_set(it, "members", "n1=db1 n2=db2 n3=db3")
     it.wait_for("each node has recorded the addresses", lambda: all(
         '"db3":"10.86.0.13"' in it.on(node, "cat", ADDRESSES).stdout for node in NODES))
+    # vouch doctor reports the former members only in a file that was edited since.
+    for node in NODES:
+        it.on(node, "touch", FILE)
     follow(report, it, "n1", "members in " + FILE)
     for node in NODES:
         it.on(node, "sh", "-c", NO_RESOLVER + "sed '/ db[123]$/d' /etc/hosts >/run/hosts; cat /run/hosts >/etc/hosts")
