@@ -95,7 +95,7 @@ def unreachable_server(c):
 
 def slow_databases(c):
     """Each connection takes a second, and vouch doctor connects to each database."""
-    words, names = "could not check for writers", ["slow%d" % number for number in range(16)]
+    words, names = "could not check for writers", ["slow%d" % number for number in range(8)]
     create, drop = (PSQL + " ".join("-c '%s DATABASE %s'" % (verb, name) for name in names) for verb in ("CREATE", "DROP"))
     with c.spoiled("n1", create, drop):
         configure(c, "n1", "pre_auth_delay = 1")

@@ -138,9 +138,10 @@ static enum vouch_error_code configured_add(const struct vouch_config *config,
 				holds_subscriptions, deadline, fixes, error);
 	if (code != VOUCH_OK) {
 		PQfinish(connection);
-		return vouch__error_set(error, VOUCH_E_STATE,
-					"could not query PostgreSQL on %s: %s",
-					config->node, error ? error->text : "");
+		return vouch__error_set(
+			error, code == VOUCH_E_TIMEOUT ? code : VOUCH_E_STATE,
+			"could not query PostgreSQL on %s: %s", config->node,
+			error ? error->text : "");
 	}
 	code = rows_add(connection, vouch__pg_database_writers, 0, deadline,
 			fixes, error);
