@@ -65,7 +65,7 @@ static int is_zero(const struct vouch_codec *codec,
 
 	switch (field->type) {
 	case VOUCH_FIELD_U32:
-		return (*(const uint32_t *)at == 0) != (at == codec->inverted);
+		return *(const uint32_t *)at == 0;
 	case VOUCH_FIELD_NAME:
 		return *(const char *)at == '\0';
 	case VOUCH_FIELD_U64 ... VOUCH_FIELD_LSN:

@@ -182,8 +182,6 @@ struct vouch_codec {
 	 * a control character is an error there. A field that is zero is left
 	 * out, because absence is unproven too. */
 	int is_evidence;
-	/* This U32 of the evidence is written only if it is zero. */
-	const void *inverted;
 };
 #define VOUCH_MEMBERS(array, count)                                            \
 	.members = (array), .member_size = sizeof((array)[0]),                 \

@@ -8,17 +8,6 @@
 #include <json-c/json.h>
 
 #include "evidence/judged_records.h"
-#include "kernel/proof/proof_site_order.h"
-
-/* Returns true if rule 763 applies to the claim. A document of such a claim
- * lacks site.witnesses.members only if an earlier release wrote it. */
-static int needs_site_witnesses(const struct vouch_evidence *evidence)
-{
-	const enum vouch_claim_kind kind = evidence->claim.kind;
-
-	return kind == VOUCH_KIND_SITE_CEDE || kind == VOUCH_KIND_SITE_YIELD ||
-	       kind == VOUCH_KIND_SITE_TAKE;
-}
 
 _Static_assert(offsetof(struct vouch_node, name) == 0, "see vouch_codec");
 
@@ -62,26 +51,6 @@ static enum vouch_error_code format_check(struct json_object *json,
 		(uint32_t)number, VOUCH_EVIDENCE_FORMAT);
 }
 
-/* Sets the mark of a document that predates rule 763. No document can state the
- * mark itself. */
-static enum vouch_error_code earlier_mark(struct vouch_evidence *evidence,
-					  struct json_object *json,
-					  struct vouch_error *error)
-{
-	uint32_t *members = &evidence->site.witnesses.members;
-	struct json_object *site, *witnesses;
-
-	if (*members == VOUCH_SITE_PREDATES_WITNESSES)
-		return vouch__error_set(error, VOUCH_E_MALFORMED,
-					"evidence: members: is too large");
-	if (needs_site_witnesses(evidence) &&
-	    json_object_object_get_ex(json, "site", &site) &&
-	    !(json_object_object_get_ex(site, "witnesses", &witnesses) &&
-	      json_object_object_get_ex(witnesses, "members", NULL)))
-		*members = VOUCH_SITE_PREDATES_WITNESSES;
-	return VOUCH_OK;
-}
-
 enum vouch_error_code vouch__evidence_decode(const char *text, size_t length,
 					     struct vouch_evidence *evidence,
 					     struct vouch_error *error)
@@ -100,7 +69,6 @@ enum vouch_error_code vouch__evidence_decode(const char *text, size_t length,
 	VOUCH_TRY(format_check(json, error));
 	VOUCH_TRY(vouch__codec_get(&codec, &vouch__evidence_shape, json,
 				   evidence, error));
-	VOUCH_TRY(earlier_mark(evidence, json, error));
 	if (evidence->as_read == VOUCH_YES)
 		vouch__records_judge(evidence);
 	if (evidence->format != VOUCH_EVIDENCE_FORMAT)
@@ -117,17 +85,12 @@ enum vouch_error_code vouch__evidence_decode(const char *text, size_t length,
 /* Returns NULL without memory. */
 static struct json_object *tree_make(const struct vouch_evidence *evidence)
 {
-	const uint32_t *members = &evidence->site.witnesses.members;
-	struct vouch_codec codec = {
+	const struct vouch_codec codec = {
 		VOUCH_MEMBERS(evidence->nodes, evidence->node_count),
 		.is_evidence = 1,
 	};
 	VOUCH_OWNED_JSON(json) = json_object_new_object();
 
-	/* The reverse of earlier_mark(), so that a veto is replayed as one. */
-	if (*members == VOUCH_SITE_PREDATES_WITNESSES ||
-	    (*members == 0 && needs_site_witnesses(evidence)))
-		codec.inverted = members;
 	if (vouch__codec_put(&codec, &vouch__evidence_shape, evidence, json) !=
 	    VOUCH_OK)
 		return NULL;

@@ -256,7 +256,6 @@ int vouch__site_rules(const struct vouch_evidence *evidence,
 		return 0;
 	if ((kind == VOUCH_KIND_SITE_CEDE || kind == VOUCH_KIND_SITE_YIELD ||
 	     kind == VOUCH_KIND_SITE_TAKE) &&
-	    s->witnesses.members != VOUCH_SITE_PREDATES_WITNESSES &&
 	    !vouch__rule_apply(verdict, VOUCH_RULE_SITE_WITNESSED,
 			       remembers(s, self)))
 		return 0;

@@ -2041,6 +2041,8 @@ def site_case(name, expect, kind, base=(), voters=(), **facts):
         if kind == "promotion":
             d["witnesses"] = {"condition": "present"}
         d["site"] = copy.deepcopy({"condition": "present", "own": site_state(), "sure": "yes", **dict(base), **facts})
+        if kind in ("site-cede", "site-yield", "site-take"):
+            d["site"].setdefault("witnesses", {"members": 3, "online": 3, "count": 3})
         if kind == "site-cede":
             d["seal"] = {"condition": "present", "order": 3, "node": "n1", "epoch": 1, "incarnation": "i1", "timeline": 1,
                          "record_lsn": LSN, "record_crc": 7, "unbroken": "yes"}

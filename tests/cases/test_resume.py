@@ -5,7 +5,7 @@ from witnesses import claimed, uninterrupted
 
 CONNECTED = {"supported": "yes"}
 DISCONNECTED = {"supported": "yes", "epoch": 1}
-EARLIER = {"supported": "no"}
+GUARDED = {"supported": "no"}
 
 
 def resume(name, expect, base=fenced, n2=DISCONNECTED, n3=DISCONNECTED, **facts):
@@ -67,8 +67,8 @@ resume("standby-connected", "veto 850", n3=CONNECTED)
 resume("standby-without-a-report", "veto 850", n3={})
 resume("report-of-another-epoch", "veto 850", n3=dict(DISCONNECTED, epoch=2))
 resume("position-before-the-report", "veto 850", order=7)
-resume("standby-of-an-earlier-release", "permit", n3=EARLIER)
-resume("connected-beside-an-earlier-release", "veto 850", n2=CONNECTED, n3=EARLIER)
+resume("standby-of-an-earlier-release", "permit", n3=GUARDED)
+resume("connected-beside-an-earlier-release", "veto 850", n2=CONNECTED, n3=GUARDED)
 resume("one-of-two-is-enough", "permit", two_acknowledge, n3=CONNECTED)
 resume("report-without-a-position", "veto 850", one_is_silent, n2=CONNECTED)
 resume("standby-stopped", "permit", stopped, n3=CONNECTED)

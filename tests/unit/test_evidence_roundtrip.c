@@ -3,7 +3,6 @@
  * filled at random through the table of fields. */
 #include "tests/unit/evidence_fixture.h"
 
-#include "kernel/proof/proof_site_order.h"
 
 static char *encode(const struct vouch_evidence *evidence, size_t *length)
 {
@@ -70,31 +69,6 @@ static void cases_decide_alike_when_written_again(void **state)
 		free(text);
 		free(evidence);
 	}
-}
-
-static void only_an_earlier_document_is_spared_rule_763(void **state)
-{
-	static const char stated[] =
-		"{\"format\":1,\"site\":{\"witnesses\":{\"members\":4294967295}}}";
-	struct vouch_evidence *evidence = evidence_of(case_find("site-take"));
-	struct vouch_error error = { 0 };
-	char *text, *verdict;
-	size_t length;
-
-	(void)state;
-	assert_int_equal(evidence->site.witnesses.members,
-			 VOUCH_SITE_PREDATES_WITNESSES);
-	evidence->site.witnesses.members = 0;
-	text = encode(evidence, &length);
-	assert_int_equal(vouch_decide(text, length, &verdict, &error),
-			 VOUCH_VETOED);
-	assert_non_null(strstr(verdict, "SITE_FORGETFUL"));
-	assert_int_equal(vouch__evidence_decode(stated, strlen(stated), evidence,
-						&error),
-			 VOUCH_E_MALFORMED);
-	vouch_text_free(verdict);
-	free(text);
-	free(evidence);
 }
 
 /* --- random structures ----------------------------------------------------- */
@@ -238,11 +212,7 @@ static void random_structures_survive(void **state)
 		vouch__evidence_clear(evidence);
 		shape_fill(evidence, &vouch__evidence_shape, (char *)evidence);
 		evidence->format = VOUCH_EVIDENCE_FORMAT;
-		/* Only the reader sets that mark. */
-		if (evidence->site.witnesses.members ==
-		    VOUCH_SITE_PREDATES_WITNESSES)
-			evidence->site.witnesses.members--;
-		/* Only the writer sets this one (test_kernel_claims). */
+		/* Only the writer sets this mark (test_kernel_claims). */
 		evidence->as_read = VOUCH_UNKNOWN;
 		/* References are by name: those must be different. */
 		for (i = 0; i < evidence->node_count; i++) {
@@ -354,7 +324,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(cases_survive),
 		cmocka_unit_test(cases_decide_alike_when_written_again),
-		cmocka_unit_test(only_an_earlier_document_is_spared_rule_763),
 		cmocka_unit_test(random_structures_survive),
 		cmocka_unit_test(fullest_structure_is_no_larger_than_a_document),
 		cmocka_unit_test(unreadable_values_are_not_written),

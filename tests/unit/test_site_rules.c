@@ -160,8 +160,6 @@ static void zero_members_prove_nothing(void **state)
 	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_STAY);
 	facts->witnesses.count = 1;
 	assert_false(vouch__site_remembers(facts));
-	facts->witnesses.members = VOUCH_SITE_PREDATES_WITNESSES;
-	assert_false(vouch__site_remembers(facts));
 }
 
 static void a_removed_site_that_rejects_the_login_is_not_off(void **state)

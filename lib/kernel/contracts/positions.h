@@ -122,7 +122,7 @@ int vouch__may_be_rolled_back(const struct vouch_node *node);
 
 /* The same for a node with a new incarnation. `own` is the highest position of
  * its former incarnations according to its own records, and `seen` according to
- * the other members. An earlier release publishes no `own`. */
+ * the other members. `own` is zero if the node has no such record. */
 /*@
   requires \valid_read(evidence) && \valid_read(own) && \valid_read(seen);
   requires evidence->admission_count <= VOUCH_ADMISSIONS_MAX;

@@ -6,7 +6,7 @@
 #include "kernel/facts/facts.h"
 
 enum vouch_claim_kind {
-	/* Evidence of an earlier release. Rules 100 to 600 replay it, and
+	/* A document that states no claim. Rules 100 to 600 decide it, and
 	 * lib/authority claims no epoch with it. */
 	VOUCH_KIND_UNSTATED = 0,
 	VOUCH_KIND_PROMOTION = 1,

@@ -10,15 +10,15 @@
 
 /* What a member's agent reports of its standby. */
 struct vouch_disconnection {
-	/* NO: an earlier release or another agent controls that standby. */
+	/* NO: another agent controls that standby, as under the guard. */
 	enum vouch_answer supported;
 	/* It acknowledges no further commit of this epoch; 0: of none. */
 	uint64_t epoch;
 };
 
 struct vouch_resume_facts {
-	/* When the reports were read. It is 0 in the evidence of an earlier
-	 * release, and of a check, before which no standby disconnects. */
+	/* When the reports were read. It is 0 in the evidence of a check,
+	 * before which no standby disconnects. */
 	uint64_t order;
 	/* In the order of the evidence's nodes, and zero from `count` on. */
 	uint32_t count;
@@ -50,8 +50,8 @@ struct vouch_resume_facts {
 	  "no further commit",                                                 \
 	  "")                                                                  \
 	X(DISCONNECT_UNSUPPORTED,                                              \
-	  "only the fencing excludes @n, because an earlier release or "       \
-	  "another agent controls a standby",                                  \
+	  "only the fencing excludes @n, because another agent controls a "    \
+	  "standby",                                                           \
 	  "")                                                                  \
 	X(DISCONNECT_NEEDLESS,                                                 \
 	  "the exclusion of the last primary does not rest on a fence device", \

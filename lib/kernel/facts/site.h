@@ -17,8 +17,8 @@ enum vouch_site_role {
 	VOUCH_SITE_UNKNOWN = 0,
 	VOUCH_SITE_HOLDS = 1,
 	VOUCH_SITE_FOLLOWS = 2,
-	/* Only in a notice, for an earlier release: the site follows, and an
-	 * operator is about to confirm a loss. */
+	/* Only in a notice: the site follows, and an operator is about to
+	 * confirm a loss. */
 	VOUCH_SITE_TAKES = 3,
 };
 
@@ -45,7 +45,7 @@ struct vouch_site_state {
 	enum vouch_site_cession cession;
 	uint64_t epoch; /* the highest that it has used */
 	uint64_t held;	/* the newest that one of its nodes held */
-	/* An earlier release reports only the role and the epoch. */
+	/* Unknown: nothing was heard, or the stored state predates branches. */
 	enum vouch_answer has_branch;
 	struct vouch_site_branch branch;
 };
@@ -202,7 +202,7 @@ struct vouch_sites_facts {
 	X(SITE_WRITABLE, "a server of this site still accepts writes",         \
 	  "Pacemaker demotes that server")                                     \
 	X(SITE_UNAWARE,                                                        \
-	  "the other site may run an earlier release, and has not yet "        \
+	  "the other site has not reported its history, and has not yet "      \
 	  "become the standby site",                                           \
 	  "the other site runs, and becomes the standby site")                 \
 	X(SITE_GIVES_WAY, "the other site has replaced this site", "")         \

@@ -20,7 +20,7 @@
     s->own.epoch == 0 || s->own.role == VOUCH_SITE_FOLLOWS;
 
   // The last primary of this site cannot write, and its WAL has a known end.
-  // An earlier release would read "follows" as "never took over".
+  // A site that has reported no branch may read "follows" as "never took over".
   predicate HandsOver{L}(struct vouch_evidence *e) =
     e->site.own.role == VOUCH_SITE_HOLDS && e->site.writable != VOUCH_YES &&
     e->seal.condition == VOUCH_PRESENT && e->seal.unbroken == VOUCH_YES &&
@@ -95,9 +95,7 @@
   predicate NotForgetful{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_SITE_CEDE ||
     e->claim.kind == VOUCH_KIND_SITE_YIELD ||
-    e->claim.kind == VOUCH_KIND_SITE_TAKE ==>
-    e->site.witnesses.members == VOUCH_SITE_PREDATES_WITNESSES ||
-    Remembers(&e->site);
+    e->claim.kind == VOUCH_KIND_SITE_TAKE ==> Remembers(&e->site);
 
   predicate WithinSite{L}(struct vouch_evidence *e) =
     e->claim.kind < VOUCH_KIND_SITE_JOIN || e->claim.kind == VOUCH_KIND_AMEND;

@@ -10,16 +10,12 @@
 enum { VOUCH_UNSEEN_EPOCHS = 1000 };
 #define VOUCH_SITE_EPOCH_MAX 4611686018427387904
 
-/* In witnesses.members: the evidence is a document that predates rule 763, and
- * is replayed without that rule. Only the JSON reader sets this mark. */
-#define VOUCH_SITE_PREDATES_WITNESSES 4294967295u
-
 /*@
   // The confirmation that began branch a accepted the loss of branch b.
   predicate Names{L}(struct vouch_site_state *a, struct vouch_site_state *b) =
     a->branch.named == b->branch.id || a->branch.parent == b->branch.id;
 
-  // An earlier release reports no branch, and forgets it when it takes over.
+  // The stored records of a site may predate branches, and name none.
   predicate Inherits{L}(struct vouch_site_state *a,
 			struct vouch_site_state *b) =
     a->has_branch != VOUCH_YES ||
@@ -77,8 +73,8 @@ enum { VOUCH_UNSEEN_EPOCHS = 1000 };
       s->witnesses.announcers == 0) ||
      (s->witnesses.online == s->witnesses.members && PeerWrites(s)));
 
-  // A confirmation of an earlier release names nothing. It is recognised by
-  // the primary that it made, while this site was off.
+  // A stored confirmation may predate branches, and name nothing. It is
+  // recognised by the primary that it made, while this site was off.
   predicate Replaced{L}(struct vouch_sites_facts *s) =
     s->other.role != VOUCH_SITE_UNKNOWN &&
     (Ends(&s->other, &s->own) ||
