@@ -345,22 +345,6 @@ enum vouch_error_code vouch__policy_check(const struct vouch_evidence *evidence,
 }
 
 enum vouch_error_code
-vouch__policy_releases_check(const struct vouch_config *config,
-			     const uint8_t *is_earlier,
-			     struct vouch_error *error)
-{
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (is_earlier[i])
-			return vouch__error_set(
-				error, VOUCH_E_STATE,
-				"%s has an earlier release of vouch, which "
-				"might promote it without the newest commits "
-				"(P6-S1). Required: upgrade vouch on that node",
-				config->members[i].name);
-	return VOUCH_OK;
-}
-
-enum vouch_error_code
 vouch__policy_restart_check(const struct vouch_recovery *recovery,
 			    struct vouch_error *error)
 {

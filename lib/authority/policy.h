@@ -36,11 +36,6 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__policy_live_request(
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__policy_check(const struct vouch_evidence *evidence,
 		    enum vouch_claim_kind kind, struct vouch_error *error);
-/* The same if a member has a release without rule 700. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__policy_releases_check(const struct vouch_config *config,
-			     const uint8_t *is_earlier,
-			     struct vouch_error *error);
 /* The same if Pacemaker might not bring the primary back after a restart. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__policy_restart_check(const struct vouch_recovery *recovery,

@@ -30,6 +30,19 @@ static int needs_voter(struct counts n)
 	return n.has_majority && 2 * n.online < n.members && n.online <= n.k;
 }
 
+/* No promotion would follow the stop of the primary. */
+static enum vouch_error_code releases_check(struct vouch_context *context,
+					    struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct vouch_notes_told, attributes);
+
+	if (!context->cluster ||
+	    !vouch__notes_read(context, vouch__deadline_in(READ_MS),
+			       attributes))
+		return VOUCH_OK;
+	return vouch__releases_check(context->config, attributes, error);
+}
+
 enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 					     struct vouch_error *error)
 {
@@ -43,6 +56,7 @@ enum vouch_error_code vouch__witnesses_check(struct vouch_context *context,
 	struct vouch_terms terms;
 	const char *offline = NULL;
 
+	VOUCH_TRY(releases_check(context, error));
 	*config = *context->config;
 	/* If the record is damaged, the parameter stands in for it. */
 	(void)!vouch__contract_load(config, VOUCH_IGNORED);
@@ -88,6 +102,7 @@ enum vouch_error_code vouch__successor_rule_out(struct vouch_context *context,
 {
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
 
+	VOUCH_TRY(releases_check(context, error));
 	if (!context->cluster || context->config->member_count <= 2)
 		return VOUCH_OK;
 	VOUCH_TRY(VOUCH_MANAGER(context, notes_observe,

@@ -32,7 +32,6 @@ struct vouch_successor {
 
 enum vouch_report_state {
 	VOUCH_REPORT_UNASKED = 0, /* no cluster manager runs this member */
-	VOUCH_REPORT_UNSUPPORTED, /* the member has an earlier release */
 	VOUCH_REPORT_MISSING,	  /* ... or the report is too old */
 	VOUCH_REPORT_FRESH,
 };
@@ -102,8 +101,6 @@ struct vouch_facts {
 	int receipt_stands; /* this node is connected, but receives no WAL */
 	uint8_t is_no_member[VOUCH_NODES_MAX]; /* it is to run no server */
 	uint8_t parted[VOUCH_NODES_MAX];       /* the node has diverged */
-	/* It was last known to run a release that asks for no witnesses. */
-	uint8_t runs_earlier_release[VOUCH_NODES_MAX];
 	/* Why the node does not respond. `fix` has the command to run
 	 * there. */
 	char silence[VOUCH_NODES_MAX][VOUCH_TEXT_SIZE];

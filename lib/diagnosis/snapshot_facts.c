@@ -500,10 +500,6 @@ static void reports_read(struct vouch_context *context,
 		struct vouch_readiness *report = &facts->reports[i];
 		struct vouch_databases users = { 0 };
 
-		/* Two members store no grants, so only a report shows their
-		 * release. */
-		if (report->at_s != 0 && context->config->member_count <= 2)
-			facts->reported[i] = VOUCH_REPORT_MISSING;
 		if (report->at_s + VOUCH_READINESS_FRESH_S >= facts->now_s)
 			facts->reported[i] = VOUCH_REPORT_FRESH;
 		else

@@ -201,24 +201,6 @@ static void ends_read(const struct vouch_notes_told *published,
 	}
 }
 
-/* The readiness reports came with the release that stores grants. */
-static void reports_expect(const struct vouch_notes_told *published,
-			   struct look *snapshot)
-{
-	const struct vouch_config *config = snapshot->config;
-
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		struct vouch_testimony testimony;
-
-		vouch__testimony_of(published, config->members[i].name,
-				    &testimony);
-		snapshot->scene.reported[i] =
-			testimony.told && !testimony.stores_grants
-				? VOUCH_REPORT_UNSUPPORTED
-				: VOUCH_REPORT_MISSING;
-	}
-}
-
 static void fencing_snapshots_read(const struct vouch_notes_told *published,
 				   struct look *snapshot)
 {
@@ -296,13 +278,9 @@ void snapshot_records_read(struct vouch_context *context,
 	if (code != VOUCH_OK)
 		published->count = 0;
 	ends_read(published, snapshot);
-	if (code == VOUCH_OK)
-		reports_expect(published, snapshot);
+	for (uint32_t i = 0; code == VOUCH_OK && i < snapshot->config->member_count; i++)
+		snapshot->scene.reported[i] = VOUCH_REPORT_MISSING;
 	fencing_snapshots_read(published, snapshot);
-	if (code == VOUCH_OK)
-		vouch__earlier_releases_find(
-			snapshot->config, published,
-			snapshot->scene.runs_earlier_release);
 	vouch__crashes_read(snapshot->config,
 			    &snapshot->crashes[snapshot->here]);
 	vouch__policy_state_read(snapshot->config, &snapshot->policy);

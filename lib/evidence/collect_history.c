@@ -344,7 +344,6 @@ void vouch__collect_unpublished(struct vouch_collection *collection,
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = collection->config;
 	struct vouch_evidence *evidence = collection->evidence;
-	uint8_t earlier[VOUCH_NODES_MAX];
 
 	if (!collection->context->cluster ||
 	    !collection->context->cluster_ops->notes_observe)
@@ -357,10 +356,7 @@ void vouch__collect_unpublished(struct vouch_collection *collection,
 			continue;
 		vouch__testimony_of(published, config->members[i].name,
 				    testimony);
-		vouch__earlier_releases_find(config, published, earlier);
-		if (!testimony->told &&
-		    (!earlier[i] ||
-		     vouch__state_is_damaged(config, VOUCH_FILE_SEEN)))
+		if (!testimony->told)
 			vouch__announcement_add(config,
 						&vouch__announcement_unknown,
 						evidence->witnesses.nodes);

@@ -123,26 +123,13 @@ static void seen_is(const char *text)
 			 VOUCH_OK);
 }
 
-static int n3_is_earlier(const char *note)
-{
-	uint8_t earlier[VOUCH_NODES_MAX];
-
-	notes.count = note != NULL;
-	strcpy(notes.by[0].node, "n3");
-	strcpy(notes.by[0].text, note ? note : "");
-	agent_checks(1);
-	vouch__earlier_releases_find(&trial.config, &notes, earlier);
-	assert_false(earlier[1]);
-	return earlier[2];
-}
-
 static void primary_reports(const char *uninterrupted)
 {
 	notes.count = 1;
 	strcpy(notes.by[0].node, "n1");
 	VOUCH_PRINT(notes.by[0].text,
 		    "{\"granted\":{\"generation\":1,\"grants\":[],"
-		    "\"journal\":\"yes\",\"uninterrupted\":\"%s\"}}",
+		    "\"admits\":1,\"journal\":\"yes\",\"uninterrupted\":\"%s\"}}",
 		    uninterrupted);
 }
 
@@ -209,30 +196,71 @@ static void a_journal_that_lost_grants_is_no_witness(void **state)
 	testimony_is(VOUCH_NO, VOUCH_NO);
 }
 
-static void an_upgrade_of_the_package_keeps_the_witness(void **state)
+static enum vouch_error_code collect_beside(const char *node, const char *text,
+					    struct vouch_error *error)
 {
-	(void)state;
-	agent_checks(1);
-	seen_is("{\"generation\":1}");
-	testimony_is(VOUCH_YES, VOUCH_YES);
-	run_id = "second";
-	testimony_is(VOUCH_YES, VOUCH_NO);
+	static struct vouch_evidence evidence;
+	const struct vouch_request request = { .id = "r1" };
+
+	notes.count = 1;
+	strcpy(notes.by[0].node, node);
+	strcpy(notes.by[0].text, text);
+	return vouch__collect(&context, &request, NULL, 0,
+			      vouch__deadline_in(60000), &evidence, error);
 }
 
-static void an_earlier_release_is_remembered(void **state)
+static void only_a_release_before_0_4_0_is_refused(void **state)
 {
+	static const char *const older[] = {
+		"{\"nodes\":{}}",
+		"{\"nodes\":{},\"granted\":{\"generation\":1,\"grants\":[]}}",
+		"{\"granted\":{\"generation\":1,\"grants\":[],\"amends\":1}}",
+	};
+	/* It has just booted, cannot open its journal, has no records yet, or
+	 * has a damaged attribute. */
+	static const char *const supported[] = {
+		"",
+		"{\"nodes\":{},\"granted\":{}}",
+		"{\"granted\":{\"generation\":0,\"grants\":[],\"admits\":1}}",
+		"{\"nodes\":{},\"granted\":{\"gener",
+	};
+	struct vouch_error error = { 0 };
+
 	(void)state;
-	assert_false(n3_is_earlier(NULL));
-	assert_true(n3_is_earlier(
-		"{\"granted\":{\"generation\":1,\"grants\":[]}}"));
-	assert_true(n3_is_earlier(NULL));
-	assert_false(
-		n3_is_earlier("{\"granted\":{\"generation\":1,\"grants\":[],"
-			      "\"journal\":\"no\",\"uninterrupted\":\"no\"}}"));
-	assert_false(n3_is_earlier(NULL));
-	/* It was off while this node was upgraded. */
-	seen_is("{\"generation\":1}");
-	assert_true(n3_is_earlier(NULL));
+	for (size_t i = 0; i < VOUCH_COUNT(older); i++) {
+		assert_int_equal(collect_beside("n3", older[i], &error),
+				 VOUCH_E_STATE);
+		assert_non_null(strstr(
+			error.text, "n3 runs a release of vouch before 0.4.0"));
+		assert_int_equal(collect_beside("n2", older[i], &error), VOUCH_OK);
+		assert_int_equal(collect_beside("n9", older[i], &error), VOUCH_OK);
+	}
+	for (size_t i = 0; i < VOUCH_COUNT(supported); i++)
+		assert_int_equal(collect_beside("n3", supported[i], &error),
+				 VOUCH_OK);
+}
+
+static void release_0_4_0_finds_its_marks(void **state)
+{
+	VOUCH_OWNED_JSON(attribute) = json_object_new_object();
+	VOUCH_OWNED_JSON(seen) = NULL;
+	struct vouch_testimony own;
+	const char *text;
+
+	(void)state;
+	vouch__testimony_claimed(&context, 1, vouch__deadline_in(60000));
+	assert_int_equal(vouch__state_read(&trial.config, VOUCH_FILE_SEEN, &seen,
+					   VOUCH_IGNORED),
+			 VOUCH_OK);
+	assert_true(json_object_get_boolean(
+		json_object_object_get(seen, "lists_releases")));
+	assert_int_equal(vouch__testimony_own(&context, &own, VOUCH_IGNORED),
+			 VOUCH_OK);
+	assert_int_equal(vouch__testimony_put(attribute, &own), VOUCH_OK);
+	text = json_object_to_json_string(attribute);
+	assert_non_null(strstr(text, "\"amends\""));
+	assert_non_null(strstr(text, "\"admits\""));
+	assert_non_null(strstr(text, "\"announcement\""));
 }
 
 static void only_a_primary_rebuilds_a_damaged_file(void **state)
@@ -255,14 +283,9 @@ static void only_a_primary_rebuilds_a_damaged_file(void **state)
 	/* Only the primary's testimony shows its amendments. */
 	agent_checks(1);
 	testimony_is(VOUCH_NO, VOUCH_NO);
-	notes.count = 1;
-	strcpy(notes.by[0].node, "n1");
-	strcpy(notes.by[0].text,
-	       "{\"granted\":{\"generation\":1,\"grants\":[]}}");
+	primary_reports("yes");
 	agent_checks(1);
 	testimony_is(VOUCH_YES, VOUCH_YES);
-	/* The release of a silent member stays unknown. */
-	assert_true(n3_is_earlier(NULL));
 }
 
 /* The journal has epoch 1 without a history id, and no primary is running. */
@@ -314,7 +337,7 @@ static void a_missing_testimony_may_hide_an_announcement(void **state)
 	assert_int_equal(announced_by_n1(NULL), INT64_MAX - 1);
 	assert_int_equal(
 		announced_by_n1(
-			"{\"granted\":{\"generation\":1,\"grants\":[]}}"),
+			"{\"granted\":{\"generation\":1,\"grants\":[],\"admits\":1}}"),
 		0);
 }
 
@@ -465,25 +488,20 @@ static void a_primary_in_another_partition_makes_no_witness(void **state)
 	testimony_is(VOUCH_YES, VOUCH_YES);
 }
 
-static void an_unknown_release_reads_no_amendments(void **state)
+static void release_0_4_0_needs_the_parameter_for_a_live_change(void **state)
 {
-	const struct vouch_testimony current = { .reads_amendments = 1 };
-	const struct vouch_testimony earlier = { .journal = VOUCH_YES };
+	const struct vouch_testimony current = { .defaults_to_module = 1 };
+	const struct vouch_testimony previous = { .journal = VOUCH_YES };
 
 	(void)state;
-	trial.config.loads_module = 1;
+	trial.config.loads_module = VOUCH_MODULE_BY_DEFAULT;
 	publish("n1", &current);
-	assert_string_equal(vouch__unamendable_member(&trial.config, &notes),
-			    "n3");
-	publish("n3", &current);
-	agent_checks(1);
-	notes.count = 0;
 	assert_null(vouch__unamendable_member(&trial.config, &notes));
-	publish("n3", &earlier);
-	agent_checks(1);
-	notes.count = 0;
+	publish("n3", &previous);
 	assert_string_equal(vouch__unamendable_member(&trial.config, &notes),
 			    "n3");
+	trial.config.loads_module = 1;
+	assert_null(vouch__unamendable_member(&trial.config, &notes));
 }
 
 static void an_amendment_ends_its_announcement(void **state)
@@ -536,8 +554,8 @@ int main(void)
 		TEST(a_restart_of_pacemaker_interrupts),
 		TEST(an_unknown_run_equals_none),
 		TEST(a_journal_that_lost_grants_is_no_witness),
-		TEST(an_upgrade_of_the_package_keeps_the_witness),
-		TEST(an_earlier_release_is_remembered),
+		TEST(release_0_4_0_finds_its_marks),
+		TEST(only_a_release_before_0_4_0_is_refused),
 		TEST(only_a_primary_rebuilds_a_damaged_file),
 		TEST(the_cib_of_another_setup_is_not_witnessed),
 		TEST(a_missing_testimony_may_hide_an_announcement),
@@ -546,7 +564,7 @@ int main(void)
 		TEST(a_testimony_has_what_the_cib_lost),
 		TEST(a_void_claim_hides_no_rival_in_a_testimony),
 		TEST(a_primary_in_another_partition_makes_no_witness),
-		TEST(an_unknown_release_reads_no_amendments),
+		TEST(release_0_4_0_needs_the_parameter_for_a_live_change),
 		TEST(an_amendment_ends_its_announcement),
 		TEST(an_earlier_release_reads_a_disowned_grant),
 	};

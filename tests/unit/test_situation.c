@@ -237,11 +237,6 @@ static void a_diverged_standby_is_rejoined(void **state)
 static void an_exposed_cluster_is_reported(void **state)
 {
 	(void)state;
-	(void)summary_text();
-	assert_false(mentions("earlier release"));
-	facts.runs_earlier_release[N3] = 1;
-	(void)summary_text();
-	assert_true(mentions("n3 has an earlier release"));
 	evidence.nodes[N3].online = VOUCH_NO;
 	(void)summary_text();
 	assert_false(mentions("may not know"));

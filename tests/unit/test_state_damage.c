@@ -193,15 +193,6 @@ static int reads_are_held(void)
 	return vouch__must_hold_reads(context.config, 1, 1);
 }
 
-static int release_is_earlier(void)
-{
-	static const struct vouch_notes_told none;
-	uint8_t is_earlier[VOUCH_NODES_MAX];
-
-	vouch__earlier_releases_find(context.config, &none, is_earlier);
-	return is_earlier[1];
-}
-
 static int change_is_announced(void)
 {
 	struct vouch_announcement announcement;
@@ -300,7 +291,7 @@ static const struct {
 	ABSENCE_IS_SAFE(AUTHORIZATION, "its content only permits"),
 	COUNTS_AS_PRESENT(REFUSAL, "a check collects the disconnections"),
 	ABSENCE_IS_SAFE(FORESEEN, "its content only makes a fencing count"),
-	TESTED(SEEN, release_is_earlier),
+	ABSENCE_IS_SAFE(SEEN, "only its content makes a node a witness"),
 	TESTED(ANNOUNCEMENT, change_is_announced),
 	TESTED(NOTED, positions_are_damaged),
 	TESTED(TEXT_ORDER, rebuild_is_urgent),

@@ -54,8 +54,7 @@ static int awaits_restart(const struct contract_setting *it)
 	       change.epoch == it->snapshot.contract.epoch;
 }
 
-/* An unfinished change has already amended the grant, which an earlier release
- * reads as a veto. */
+/* An unfinished change has already amended the grant, so it stays live. */
 static enum vouch_error_code releases_check(struct contract_setting *it)
 {
 	VOUCH_LOCAL(struct vouch_notes_told, attributes);
@@ -65,7 +64,7 @@ static enum vouch_error_code releases_check(struct contract_setting *it)
 	member = vouch__unamendable_member(it->config, attributes);
 	if (member && !is_amending(it))
 		return VOUCH_FAIL(it, CONFLICT,
-				  "%s may have an earlier release of vouch",
+				  "%s runs vouch 0.4.0 without the server module",
 				  member);
 	return VOUCH_OK;
 }

@@ -12,7 +12,6 @@
 #include "common/os/ping.h"
 #include "engines/engine_admin.h"
 #include "records/events/cluster_history.h"
-#include "records/peers/testimony.h"
 #include "standby/commit_block.h"
 #include "storage/state_file.h"
 
@@ -110,16 +109,6 @@ static enum vouch_error_code restart_check(struct contract_setting *it)
 					       &it->error);
 }
 
-static enum vouch_error_code releases_check(struct contract_setting *it)
-{
-	VOUCH_LOCAL(struct vouch_notes_told, published);
-	uint8_t is_earlier[VOUCH_NODES_MAX];
-
-	VOUCH_TRY(VOUCH_CLUSTER(it, notes_observe, it->deadline, published));
-	vouch__earlier_releases_find(it->config, published, is_earlier);
-	return vouch__policy_releases_check(it->config, is_earlier, &it->error);
-}
-
 /* A standby follows the restarted primary only after it has replayed its WAL.
  * Commits would block until then, and the contract would be lowered again. */
 static enum vouch_error_code replay_await(struct contract_setting *it,
@@ -157,8 +146,6 @@ restart_step_take(struct contract_setting *it, enum vouch_claim_kind kind,
 			it, &it->config->members[wanted->members[0]]));
 	vouch__context_snapshot(&it->context, it->deadline);
 	code = restart_check(it);
-	if (code == VOUCH_OK && kind == VOUCH_KIND_LOWER)
-		code = releases_check(it);
 	vouch__context_look_end(&it->context);
 	VOUCH_TRY(code);
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));

@@ -536,7 +536,6 @@ static enum vouch_error_code cluster_check(struct change *it)
 {
 	VOUCH_LOCAL(struct vouch_setup, fencing);
 	VOUCH_LOCAL(struct vouch_notes_told, published);
-	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = it->config;
 
 	VOUCH_TRY(VOUCH_CLUSTER(it, setup_observe, it->deadline, fencing));
@@ -554,17 +553,7 @@ static enum vouch_error_code cluster_check(struct change *it)
 			"--resource %s --delete-parameter without_standby",
 			config->name);
 	VOUCH_TRY(VOUCH_CLUSTER(it, notes_observe, it->deadline, published));
-	VOUCH_EACH (member, config->members, config->member_count) {
-		vouch__testimony_of(published, member->name, testimony);
-		if (testimony->told && !testimony->admits_members)
-			return VOUCH_FAIL(
-				it, STATE,
-				"%s has an earlier release of vouch, which "
-				"would not let %s connect. Upgrade vouch "
-				"on that node first",
-				member->name, it->member.name);
-	}
-	return VOUCH_OK;
+	return vouch__releases_check(config, published, &it->error);
 }
 
 static enum vouch_error_code invitation_check(struct change *it)

@@ -37,11 +37,8 @@ static int unprovable(struct detection *it, enum vouch_claim_kind kind,
 	if (vouch__policy_check(&snapshot->evidence, kind, &error) ==
 		    VOUCH_OK &&
 	    (kind != VOUCH_KIND_LOWER ||
-	     (vouch__policy_releases_check(snapshot->config,
-					   snapshot->scene.runs_earlier_release,
-					   &error) == VOUCH_OK &&
-	      vouch__policy_restart_check(&snapshot->recovery, &error) ==
-		      VOUCH_OK))) {
+	     vouch__policy_restart_check(&snapshot->recovery, &error) ==
+		     VOUCH_OK)) {
 		say(it, "the policy %s applies to this cluster", policy);
 		return NOT_FOUND;
 	}

@@ -911,11 +911,6 @@ int detect_minority(struct detection *it)
 	       2 * it->about->count > facts->evidence->node_count;
 }
 
-int detect_earlier_release(struct detection *it)
-{
-	return it->facts->runs_earlier_release[it->node] != 0;
-}
-
 /* Other rows report standby mode, a ban and an offline node. */
 static int is_expected(const struct vouch_facts *facts, uint8_t node)
 {

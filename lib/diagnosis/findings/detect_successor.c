@@ -212,25 +212,6 @@ int detect_unconfirmed(struct detection *it)
 	       it->facts->successors[it->node].is_unconfirmed;
 }
 
-int detect_unchecked(struct detection *it)
-{
-	char text[DOCTOR_TEXT_SIZE] = "";
-
-	for (uint8_t i = 0; i < it->snapshot->config->member_count; i++)
-		if (it->facts->reported[i] == VOUCH_REPORT_UNSUPPORTED &&
-		    vouch__facts_is_standby(it->facts, i))
-			vouch__append(text, sizeof(text), ", ", "%s",
-				      vouch__facts_name(it->facts, i));
-	if (!text[0] || !detect_primary(it))
-		return NOT_FOUND;
-	vouch__append(text, sizeof(text), ": ",
-		      "an earlier release of vouch does not report whether its "
-		      "parameters, state directory, logins and collation "
-		      "versions allow a failover.");
-	remark(it, text);
-	return FOUND;
-}
-
 int detect_reported_obstacle(struct detection *it)
 {
 	const struct vouch_readiness *report = &it->facts->reports[it->node];

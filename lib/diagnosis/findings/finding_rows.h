@@ -384,7 +384,6 @@ ROW(detect_logical_slots, PRIMARY, CHECK("slots", "P6-S1"))
 ROW(detect_reported_obstacle, EACH_NODE, CHECK("readiness", "P6-F3"))
 ROW(detect_reserve_in_use, ONCE, CHECK("reserve", "P6-F3"), WARNING, REMARK,
     .from = "agent: readiness")
-ROW(detect_unchecked, ONCE, REMARK, NOTICE, .from = "agent: readiness")
 ROW(detect_other_collation, EACH_SUCCESSOR, CHECK("text-order", "P6-S3"))
 ROW(detect_lesser_settings, EACH_SUCCESSOR, CHECK("same-settings", "P6-S3"),
     GROUPED, SWITCHOVER)
@@ -991,14 +990,6 @@ ROW(detect_unconfirmed, EACH_NODE, TROUBLE(247, "not-ready"),
 	      "lasts longer, run vouch doctor on @1." },
     .also = "it is unknown whether @n can take over. @q",
     .from = "agent: readiness")
-ROW(detect_earlier_release, EACH_NODE, TROUBLE(250, "earlier-release"),
-    .says = { "@n @has an earlier release of vouch, which can lose commits "
-	      "after a cold start.",
-	      "Upgrade vouch on @n. If @1 is powered off, upgrade vouch there "
-	      "before you start Pacemaker." },
-    .also = "@n @has an earlier release of vouch: it can lose commits after a"
-	    " cold start.",
-    .from = "rule 700: not applied there")
 
 /* `vouch health` reports the first role that is found. */
 ROW(detect_local_primary, ONCE, .role = "primary", NOTICE)

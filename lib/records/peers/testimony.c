@@ -21,11 +21,9 @@ struct seen {
 	 * and the life of its Pacemaker then. */
 	uint64_t witnessed;
 	char life[VOUCH_NAME_SIZE];
-	int lists_releases; /* 0: an earlier release wrote the file */
-	uint32_t earlier_count;
-	char earlier[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
-	uint32_t amending_count; /* the members that read amendments */
-	char amending[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
+	/* Always 1. Without it, 0.4.0 would take an offline member for an older
+	 * one, and this node for a witness (P6-S1). */
+	int lists_releases;
 	int has_noted, has_site_heard; /* see vouch__state_read() */
 	int is_damaged; /* only a verified primary ends that (P6-S1) */
 };
@@ -35,29 +33,22 @@ static VOUCH_TABLE(seen_shape, seen,
 	VOUCH_OPTIONAL(seen, witnessed, "witnessed", U64),
 	VOUCH_OPTIONAL(seen, life, "life", NAME),
 	VOUCH_OPTIONAL(seen, lists_releases, "lists_releases", FLAG),
-	VOUCH_COUNTED(seen, earlier, "earlier", NAMES, earlier_count,
-		      .may = VOUCH_MAY_LACK),
-	VOUCH_COUNTED(seen, amending, "amending", NAMES, amending_count,
-		      .may = VOUCH_MAY_LACK),
 	VOUCH_OPTIONAL(seen, has_noted, "noted", FLAG),
 	VOUCH_OPTIONAL(seen, has_site_heard, "site-heard", FLAG),
 );
 
-/* A node with an unreadable file is no witness, and any member may run an
- * earlier release. */
+/* A node with an unreadable file is no witness. */
 static void seen_load(const struct vouch_config *config, struct seen *seen)
 {
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code = vouch__state_load(
 		config, VOUCH_FILE_SEEN, &seen_shape, seen, &error);
 
+	seen->lists_releases = 1;
 	if (code == VOUCH_OK || code == VOUCH_E_NOT_FOUND)
 		return;
 	vouch__log(LOG_WARNING, "%s", error.text);
-	seen->is_damaged = seen->lists_releases = 1;
-	VOUCH_EACH (member, config->members, config->member_count)
-		memcpy(seen->earlier[seen->earlier_count++], member->name,
-		       VOUCH_NAME_SIZE);
+	seen->is_damaged = 1;
 }
 
 static void seen_store(struct vouch_context *context, const struct seen *seen)
@@ -68,22 +59,6 @@ static void seen_store(struct vouch_context *context, const struct seen *seen)
 	    vouch__state_store(context->config, VOUCH_FILE_SEEN, &seen_shape,
 			       seen, &error) != VOUCH_OK)
 		vouch__standby_report(context, error.text);
-}
-
-/* An earlier release journalled the fencing history, with the fencer's life,
- * whenever it saw the primary write. */
-static void seen_inherit(struct vouch_context *context, struct seen *seen)
-{
-	struct vouch_snapshot snapshot;
-
-	if (seen->lists_releases || seen->generation == 0 ||
-	    seen->witnessed != 0 ||
-	    vouch__records_snapshot(context->journal, &snapshot,
-				    VOUCH_IGNORED) != VOUCH_OK)
-		return;
-	seen->witnessed = snapshot.epoch;
-	memcpy(seen->life, snapshot.fencer, VOUCH_NAME_SIZE);
-	vouch__snapshot_release(&snapshot);
 }
 
 /* Void claims must not displace a grant that may have commits (P6-S1). The
@@ -120,7 +95,6 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 		vouch__records_grants(context->journal, grants, &count, error));
 	grants_choose(grants, count, testimony);
 	seen_load(context->config, seen);
-	seen_inherit(context, seen);
 	testimony->generation = seen->generation;
 	/* A journal that ends before that epoch was lost or replaced. */
 	testimony->journal =
@@ -131,7 +105,6 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 			? VOUCH_YES
 			: VOUCH_NO;
 	testimony->stores_announcements = 1;
-	testimony->reads_amendments = testimony->admits_members = 1;
 	testimony->defaults_to_module = 1;
 	testimony->stores_grants =
 		vouch__lock_file_exists(context->config, VOUCH_FILE_GRANT_LOCK);
@@ -248,33 +221,33 @@ uint64_t vouch__testified_epoch(struct vouch_context *context,
 	return VOUCH_LAST_EPOCH(granted, AT_ALL);
 }
 
-/* A member that is offline still has the release that it was last seen with. */
-static int runs_earlier_release(const struct vouch_config *config,
-				const struct seen *seen,
-				const struct vouch_notes_told *told,
-				const char *node)
+/* Every release from 0.4.0 on writes "granted", and the mark "admits" unless
+ * the testimony is empty. A member without an attribute shows nothing. */
+static int is_unsupported(const struct vouch_notes_told *told, const char *node)
 {
-	struct vouch_testimony testimony;
+	VOUCH_OWNED_JSON(json) = NULL;
+	struct json_object *granted =
+		vouch__json_find(vouch__published_by(told, node), "granted", &json);
 
-	if (strcmp(node, config->node) == 0)
-		return 0;
-	vouch__testimony_of(told, node, &testimony);
-	if (testimony.told)
-		return testimony.journal == VOUCH_UNKNOWN;
-	return vouch__names_have(seen->earlier, seen->earlier_count, node) ||
-	       (seen->generation != 0 && !seen->lists_releases);
+	if (!granted)
+		return json_object_object_get_ex(json, "nodes", NULL);
+	return json_object_object_get_ex(granted, "grants", NULL) &&
+	       !json_object_object_get_ex(granted, "admits", NULL);
 }
 
-void vouch__earlier_releases_find(const struct vouch_config *config,
-				  const struct vouch_notes_told *told,
-				  uint8_t earlier[VOUCH_NODES_MAX])
+enum vouch_error_code vouch__releases_check(const struct vouch_config *config,
+					    const struct vouch_notes_told *told,
+					    struct vouch_error *error)
 {
-	struct seen seen;
-
-	seen_load(config, &seen);
-	for (uint32_t i = 0; i < config->member_count; i++)
-		earlier[i] = (uint8_t)runs_earlier_release(
-			config, &seen, told, config->members[i].name);
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (strcmp(member->name, config->node) != 0 &&
+		    is_unsupported(told, member->name))
+			return vouch__error_set(
+				error, VOUCH_E_STATE,
+				"%s runs a release of vouch before 0.4.0. "
+				"Upgrade it to 0.4.0, or stop Pacemaker there",
+				member->name);
+	return VOUCH_OK;
 }
 
 int vouch__testimony_is_withheld(const struct vouch_notes_told *told,
@@ -288,78 +261,31 @@ int vouch__testimony_is_withheld(const struct vouch_notes_told *told,
 	       vouch__json_find(vouch__published_by(told, node), "granted", &json);
 }
 
-static void releases_list(const struct vouch_config *config,
-			  const struct seen *before,
-			  const struct vouch_notes_told *told, struct seen *seen)
-{
-	memset(seen->earlier, 0, sizeof(seen->earlier));
-	seen->earlier_count = 0;
-	seen->lists_releases = 1;
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		const char *name = config->members[i].name;
-
-		if (runs_earlier_release(config, before, told, name))
-			memcpy(seen->earlier[seen->earlier_count++], name,
-			       strlen(name));
-	}
-}
-
 /* A standby watches for live changes only while its agent loads the module. */
-static int reads_amendments(const struct vouch_config *config,
-			    const struct seen *seen,
-			    const struct vouch_notes_told *told,
-			    const char *node)
-{
-	struct vouch_testimony testimony;
-
-	vouch__testimony_of(told, node, &testimony);
-	if (testimony.told)
-		return testimony.reads_amendments &&
-		       (testimony.defaults_to_module ||
-			config->loads_module != VOUCH_MODULE_BY_DEFAULT);
-	return vouch__names_have(seen->amending, seen->amending_count, node);
-}
-
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told)
 {
-	struct seen seen;
+	struct vouch_testimony testimony;
 
-	seen_load(config, &seen);
-	VOUCH_EACH (member, config->members, config->member_count)
-		if (strcmp(member->name, config->node) != 0 &&
-		    !reads_amendments(config, &seen, told, member->name))
+	if (config->loads_module != VOUCH_MODULE_BY_DEFAULT)
+		return NULL;
+	VOUCH_EACH (member, config->members, config->member_count) {
+		vouch__testimony_of(told, member->name, &testimony);
+		if (strcmp(member->name, config->node) != 0 && testimony.told &&
+		    !testimony.defaults_to_module)
 			return member->name;
+	}
 	return NULL;
-}
-
-static void amending_list(const struct vouch_config *config,
-			  const struct seen *before,
-			  const struct vouch_notes_told *told,
-			  struct seen *seen)
-{
-	if (!config->loads_module && before->amending_count == 0)
-		return;
-	memset(seen->amending, 0, sizeof(seen->amending));
-	seen->amending_count = 0;
-	VOUCH_EACH (member, config->members, config->member_count)
-		if (reads_amendments(config, before, told, member->name))
-			memcpy(seen->amending[seen->amending_count++],
-			       member->name, strlen(member->name));
 }
 
 /* A server that accepts writes shows its epoch, but not its amendments. A node
  * in another partition may reach that server, and has no testimony of it. */
 static int may_lack_amendment(const struct vouch_config *config,
-			      const struct seen *seen,
 			      const struct vouch_notes_told *told,
 			      const struct vouch_cluster_grant *grant)
 {
 	struct vouch_testimony testimony;
 
-	if (seen->amending_count == 0 && !config->loads_module &&
-	    !seen->is_damaged)
-		return 0;
 	vouch__testimony_of(told, grant->holder, &testimony);
 	return !testimony.told && strcmp(grant->holder, config->node) != 0;
 }
@@ -397,20 +323,6 @@ static int holder_writes(struct vouch_context *context,
 	       vouch__holder_is_seen(context, grant, deadline);
 }
 
-/* An earlier release cannot report an interruption. The first release has no
- * testimony, and the next ones have no field "journal". */
-static int reports_no_interruption(const char *text,
-				   const struct vouch_testimony *testimony)
-{
-	VOUCH_OWNED_JSON(json) = NULL;
-
-	if (testimony->told)
-		return testimony->uninterrupted == VOUCH_YES ||
-		       testimony->journal == VOUCH_UNKNOWN;
-	return vouch__json_find(text, "nodes", &json) &&
-	       !json_object_object_get_ex(json, "granted", NULL);
-}
-
 int vouch__holder_may_be_replaced(const struct vouch_config *config,
 				  const struct vouch_notes_told *told,
 				  const char *holder)
@@ -422,13 +334,11 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
 	if (!vouch__config_member(config, holder))
 		return 0;
 	VOUCH_EACH (member, config->members, config->member_count) {
-		const char *text = vouch__published_by(told, member->name);
-
-		if (text[0] == '\0')
+		if (vouch__published_by(told, member->name)[0] == '\0')
 			continue;
 		vouch__testimony_of(told, member->name, &testimony);
 		if (strcmp(member->name, holder) == 0 &&
-		    reports_no_interruption(text, &testimony))
+		    testimony.uninterrupted == VOUCH_YES)
 			uninterrupted = VOUCH_YES;
 		published++;
 		if (testimony.journal == VOUCH_YES)
@@ -478,8 +388,7 @@ static int seen_advance(struct vouch_context *context,
 	if (!generation_read(context, &generation) || !newest)
 		return 0;
 	is_complete = (goes_on && generation.doubted <= seen->generation) ||
-		      (!may_lack_amendment(context->config, seen, sighted->told,
-					   newest) &&
+		      (!may_lack_amendment(context->config, sighted->told, newest) &&
 		       may_rely_on(context->config, sighted, own, newest) &&
 		       holder_writes(context, sighted, newest, deadline));
 	if (is_complete) {
@@ -521,8 +430,6 @@ int vouch__testimony_note(struct vouch_context *context,
 	}
 	memcpy(&seen, &before, sizeof(seen));
 	is_witness = seen_advance(context, sighted, &own, deadline, &seen);
-	releases_list(context->config, &before, sighted->told, &seen);
-	amending_list(context->config, &before, sighted->told, &seen);
 	files_note(context->config, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);
@@ -588,7 +495,7 @@ static VOUCH_TABLE(announced_shape, announced,
 	VOUCH_FIELD(announced, is_present, "", PRESENT),
 	VOUCH_NESTED(announced, is, "", INLINE, vouch__announcement_shape, 0),
 );
-/* An earlier release writes only the generation and the grants. */
+/* Without the marks "amends" and "admits", 0.4.0 takes a node for an older one. */
 static VOUCH_TABLE(granted_shape, granted,
 	VOUCH_FORMAT("the record of known grants"),
 	VOUCH_FIELD(granted, generation, "generation", U64),
@@ -611,9 +518,9 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 		grants,
 		{ testimony->journal, testimony->uninterrupted },
 		{ testimony->stores_announcements, testimony->announcement },
-		testimony->reads_amendments,
-		testimony->admits_members,
-		testimony->defaults_to_module,
+		.amends = 1,
+		.admits = 1,
+		.defaults_to_module = testimony->defaults_to_module,
 	};
 
 	VOUCH_EACH (grant, testimony->grants, testimony->count)
@@ -649,8 +556,6 @@ void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 	testimony->uninterrupted = granted.witness.uninterrupted;
 	testimony->stores_announcements = granted.announced.is_present;
 	testimony->announcement = granted.announced.is;
-	testimony->reads_amendments = granted.amends;
-	testimony->admits_members = granted.admits;
 	testimony->defaults_to_module = granted.defaults_to_module;
 	testimony->stores_grants = json_object_object_get_ex(
 		json_object_array_get_idx(granted.grants, 0), STORES, NULL);

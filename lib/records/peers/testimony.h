@@ -27,12 +27,11 @@ struct vouch_testimony {
 	uint64_t generation; /* up to which it saw all; 0: never */
 	uint32_t count;	     /* newest first, down to one that took place */
 	struct vouch_cluster_grant grants[VOUCH_TESTIMONY_GRANTS];
-	/* As in struct vouch_node_witness. An earlier release reports neither. */
+	/* As in struct vouch_node_witness. */
 	enum vouch_answer journal, uninterrupted;
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
-	int reads_amendments, admits_members; /* 0: an earlier release */
-	int defaults_to_module; /* 0: release 0.4.0 or earlier */
+	int defaults_to_module; /* 0: release 0.4.0 */
 	int stores_grants; /* it takes part in authority/majority.c */
 };
 
@@ -77,16 +76,16 @@ vouch__testimony_own(struct vouch_context *context,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__testimony_full(struct vouch_context *context, struct vouch_deadline deadline,
 		      struct vouch_testimony *testimony, struct vouch_error *error);
-/* Marks, in the order of the configuration, the members that were last known to run a
- * release without rule 700. */
-void vouch__earlier_releases_find(const struct vouch_config *config,
-				  const struct vouch_notes_told *told,
-				  uint8_t earlier[VOUCH_NODES_MAX]);
+/* Refuses if a member's attribute shows a release before 0.4.0. Such a member
+ * does not store each grant, so it could be promoted without the last (P6-S1). */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__releases_check(const struct vouch_config *config,
+		      const struct vouch_notes_told *told, struct vouch_error *error);
 /* Returns true if a member publishes other records, but cannot open its journal.
  * It stores nothing now, and is a witness again after a repair (P6-S1). */
 int vouch__testimony_is_withheld(const struct vouch_notes_told *told,
 				 const char *node);
-/* Returns a member that is not known to read amendments, or NULL. */
+/* Returns a member of 0.4.0 that runs without the server module, or NULL. */
 const char *vouch__unamendable_member(const struct vouch_config *config,
 				      const struct vouch_notes_told *told);
 /* Adds it to what this node tells: {"granted": {"generation", "grants": [...],
