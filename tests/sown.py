@@ -115,13 +115,14 @@ JUDGED: dict[str, list[Change]] = {
     "FALSE VETO: foreign tail not cut off": [
         ("lineage.c", "lesser(end, x->history[i].end_lsn),", "end,")],
     "note about a member ignored": [
-        ("intersection.c", "return noted_reason(&evidence->nodes[i]);", "return VOUCH_R_NONE;")],
+        ("intersection.c", "integrity.wal == VOUCH_YES ? VOUCH_R_NONE", "integrity.wal != 3 ? VOUCH_R_NONE")],
     "note about the holder itself ignored": [
-        ("coverage.c", "if (!vouch__keeps_noted(&evidence->nodes[scratch->candidate_node]))", "if (0)")],
+        ("coverage.c", "if (integrity.wal != VOUCH_YES)", "if (0)")],
     "note of a later life ignored": [
-        ("intersection.c", "\tif (vouch__name_equal(noted->incarnation, incarnation))\n\t\treturn 0;", "\tif (1)\n\t\treturn 0;")],
+        ("intact.c", "is_kept = !vouch__name_equal(record->before,", "is_kept = 1 || !vouch__name_equal(record->before,"),
+        ("intact.c", "incarnation) &&\n\t\t\t  ends_at", "incarnation) ||\n\t\t\t  ends_at")],
     "unreadable note passes": [
-        ("intersection.c", "return VOUCH_R_INTERSECT_NOTE_UNREAD;", "return VOUCH_R_NONE;")],
+        ("intact.c", "return VOUCH_R_INTERSECT_NOTE_UNREAD;", "return VOUCH_R_NONE;")],
     "server not held to its grant": [("offer.c", "int ok = offer->pinned == VOUCH_YES &&", "int ok =")],
     "unseen grants forgotten without a cluster": [
         ("offer.c", "if (vouch__managed(evidence)) {", "if (1) {")],
@@ -138,13 +139,16 @@ JUDGED: dict[str, list[Change]] = {
         ("disowned.c", "epoch >= scratch->candidate->epoch &&", "epoch > scratch->candidate->epoch &&")],
     "half that lost the other counts": [
         ("view.c", "node = other_half(evidence);", "(void)other_half;")],
-    "a reinstalled node testifies": [("witness.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")],
+    "a reinstalled node testifies": [("intact.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")],
     "a witness that Pacemaker left for a while": [("witness.c", " && fact->uninterrupted == VOUCH_YES", "")],
     "half of the members are enough witnesses": [("witness.c", "if (2 * count > members &&", "if (2 * count >= members &&"),
                                                  ("witness.c", "return 2 * count > remaining;", "return 2 * count >= remaining;")],
     "one WAL too few": [("witness.c", "wal_witness_count(evidence) + k < ", "wal_witness_count(evidence) + k + 1 < ")],
     "a re-cloned WAL testifies": [("witness.c", "vouch__is_admitted(evidence, node, of->probe.incarnation) &&", "")],
-    "a damaged record shows no rollback": [("positions.c", "record->incarnation[0] == '\\0')\n\t\treturn 1;", "0)\n\t\treturn 0;")],
+    "a damaged record shows no rollback": [
+        ("intact.c", "return objection != VOUCH_R_INTERSECT_SET_BACK ||", "return")],
+    "an interrupted member counts": [("intact.c", "verified.for_wal = allowed.for_wal;", "verified.for_wal = 1;")],
+    "FALSE VETO: a restart of all nodes": [("intact.c", "int is_restart = 1;", "int is_restart = 0;")],
     "a sealed epoch has no successor": [("witness.c", " || grant->epoch <= sealed))", "))")],
     "an unclean member misses the grant": [("witness.c", "if (evidence->nodes[i].unclean != VOUCH_NO)", "if (0)")],
     "FALSE VETO: watchdog that is accepted does not count": [
@@ -237,10 +241,9 @@ VARIED: dict[str, list[Change]] = {
     "own timeline of nobody's": [
         ("lineage.c", "candidate->timeline == candidate->epoch_timeline)\n\t\treturn 1;", "1)\n\t\treturn 1;")],
     "note about the holder of an open grant ignored": [
-        ("ahead.c", " &&\n\t       vouch__keeps_noted(\n\t\t       &scratch->evidence->nodes[scratch->candidate_node]);",
-         ";")],
+        ("ahead.c", "vouch__wal_is_intact(scratch->evidence,", "(1 ||")],
     "later life told by its position alone": [
-        ("intersection.c", "return vouch__name_equal(noted->before, incarnation) ||\n\t       noted", "return noted")],
+        ("intact.c", "!vouch__name_equal(record->before, incarnation) &&", "")],
     "own open grant hides an epoch without its contract": [
         ("disowned.c", "if (!scratch->sealed_log)", "if (!scratch->same_holder && !scratch->sealed_log)")],
     "half that never saw the other counts": [
@@ -251,7 +254,7 @@ VARIED: dict[str, list[Change]] = {
     "a successor that was never admitted": [("witness.c", "if (evidence->admission_count == 0 || first == self)", "if (1)")],
     "a timeline without its epoch row is the candidate's": [("witness.c", "if (!lacks_a_grant(evidence))", "if (1)")],
     "FALSE VETO: note of another life objects": [
-        ("intersection.c", "if (vouch__name_equal(noted->incarnation, node->probe.incarnation) &&", "if (")],
+        ("intact.c", "if (vouch__name_equal(record->incarnation, incarnation))\n\t\tis_kept", "if (1)\n\t\tis_kept")],
     "FALSE VETO: cold start before the first join": [("witness.c", "if (is_sole_member(evidence))", "if (0)")],
     "the contract is lowered before the fencing": [
         ("gate.c", "return vouch__exclusion_holds(", "return vouch__form_holds("), ("policy.c", "node->unclean == VOUCH_NO &&", "")],
@@ -372,17 +375,66 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
          "\treturn result;\n",
          "\t\t\tresult.counted + result.required >= result.members;\n"
          "\treturn result;\n")]),
+    "intact-mark-ignored": ("vouch__node_judge", "a candidate below its own mark is intact", [
+        ("intact.c", "result.why = mark_objection(evidence, node);", "(void)mark_objection;")]),
+    "intact-mark-unread": ("mark_objection", "an unreadable mark does not object", [
+        ("intact.c", "return VOUCH_R_HOLDER_NO_RECORD;", "return VOUCH_R_NONE;")]),
+    "intact-mark-unreached": ("mark_objection", "any WAL reaches the mark", [
+        ("intact.c", ": VOUCH_R_INTERSECT_AMNESIA;", ": VOUCH_R_NONE;")]),
+    "intact-record-ignored": ("vouch__node_judge", "a peer's record is not compared", [
+        ("intact.c", "result.why = record_objection(&evidence->nodes[node]);", "result.why = VOUCH_R_NONE;")]),
+    "intact-record-unread": ("record_objection", "a damaged record does not object", [
+        ("intact.c", "return VOUCH_R_INTERSECT_NOTE_UNREAD;", "return VOUCH_R_NONE;")]),
+    "intact-record-unreached": ("record_objection", "any WAL reaches a peer's record", [
+        ("intact.c", "is_kept = has_position(node, record->timeline, record->lsn);", "is_kept = 1;")]),
+    "intact-record-of-successor": ("record_objection", "an incarnation with a known successor counts", [
+        ("intact.c", "!vouch__name_equal(record->before, incarnation) &&", "")]),
+    "intact-record-of-more-wal": ("record_objection", "another incarnation may have had more WAL", [
+        ("intact.c", " &&\n\t\t\t  ends_at_or_after(node, record->timeline, record->lsn);", ";")]),
+    "intact-interrupted-wal": ("vouch__node_judge", "an interrupted member's WAL counts", [
+        ("intact.c", "verified.for_wal = allowed.for_wal;", "verified.for_wal = 1;")]),
+    "intact-interrupted-journal": ("vouch__node_judge", "an interrupted member's journal counts", [
+        ("intact.c", "if (allowed.for_journal)", "if (1)")]),
+    "intact-not-caught-up": ("vouch__node_judge", "a member counts as soon as it sees the primary", [
+        ("intact.c", "(seen->primary_epoch == 0 && seen->primary_lsn == 0) ||", "1 ||")]),
+    "intact-silent-member": ("allowance_of", "a silent member is taken to respond", [
+        ("intact.c", "all.for_wal = 0;", ";")]),
+    "intact-offline-journal": ("allowance_of", "an offline member is taken to publish its journal", [
+        ("intact.c", "all.for_journal = 0;", ";")]),
+    "intact-always-a-restart": ("allowance_of", "every failure passes for a restart of all nodes", [
+        ("intact.c", "is_restart = 0;", ";")]),
+    "intact-stopped-ahead": ("is_accounted_for", "a stopped member may have more WAL", [
+        ("intact.c", "of->stopped.end_lsn)));", "0)));")]),
+    "intact-no-witness": ("keeps_journal", "a reinstalled member's journal counts", [
+        ("intact.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")]),
+    "intact-former-incarnations": ("keeps_journal", "a new incarnation hides a rollback", [
+        ("intact.c", "keeps_former(evidence, node) && ", "")]),
+    "intact-rolled-back-journal": ("keeps_journal", "a visible rollback keeps its journal", [
+        ("intact.c", "!(is_final && shows_rollback(of))", "(is_final || 1)")]),
+    "intact-seal-record": ("vouch__seal_is_contradicted", "no record contradicts a seal", [
+        ("intact.c", "record->lsn > evidence->tail.end_lsn &&", "0 &&")]),
+    "intact-seal-route": ("vouch__sealed_log_is_proven", "route W1 takes a contradicted seal", [
+        ("coverage.c", "else if (vouch__seal_is_contradicted(scratch->evidence))", "else if (0)")]),
+    "intact-sealed-epoch": ("vouch__ends_sealed_epoch", "a contradicted seal covers its epoch", [
+        ("coverage.c", "!vouch__seal_is_contradicted(evidence) &&", "")]),
+    "intact-responding-member": ("member_reason", "route W2 counts any responding member", [
+        ("intersection.c", "integrity.wal == VOUCH_YES ? VOUCH_R_NONE", "1 ? VOUCH_R_NONE")]),
+    "intact-stopped-member": ("is_stopped", "route W2 counts any stopped member", [
+        ("intersection.c", "vouch__wal_is_intact(evidence, i);", "1;")]),
+    "intact-same-holder": ("holder_reason", "route W3 takes any last primary", [
+        ("coverage.c", "if (integrity.wal != VOUCH_YES)", "if (0)")]),
+    "intact-own-grant": ("vouch__grant_is_candidates", "the holder of an open grant is not judged", [
+        ("ahead.c", "vouch__wal_is_intact(scratch->evidence,", "(1 ||")]),
+    "intact-suspended-peer": ("accompanied", "rule 855 takes any journal", [
+        ("resume.c", " ||\n\t\t    !vouch__journal_is_intact(evidence, i))", ")")]),
+    "intact-policy-witness": ("is_witness", "a policy relies on any journal", [
+        ("policy.c", "vouch__journal_is_intact(evidence, node) &&", "")]),
     "last-primary-in-any-ring": ("is_ring_of_end", "the last primary's ring may have changed since its end", [
         ("latest.c", "\t       own->ended_ring == evidence->after.ring_seq &&\n", "")]),
     "last-primary-beside-another-leader": ("is_ring_of_end", "the last primary's ring may be another one of that number", [
         ("latest.c", "\t       own->ended_leader == evidence->after.ring_leader &&\n", "")]),
     "last-primary-among-half": ("is_a_majority", "half of the nodes are taken for a majority", [
         ("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")]),
-    "later-life-ignored": ("vouch__noted_is_later", "a machine that was set back past a copy counts", [
-        ("intersection.c",
-         "\treturn vouch__name_equal(noted->before, incarnation) ||\n"
-         "\t       noted->timeline > timeline ||\n",
-         "\treturn noted->timeline > timeline ||\n")]),
     "lineage-not-asked": ("covered", "the rules of lineage are not called", [
         ("decide.c",
          "\tlineage_rules(scratch);\n",
@@ -391,11 +443,6 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
         ("view.c",
          "\t\tnode = other_half(evidence);\n",
          "\t\tnode = VOUCH_NO_NODE;\n")]),
-    "mark-forgotten": ("member_reason", "a candidate below its own high-water mark counts", [
-        ("intersection.c",
-         "\t    !vouch__position_is_reached(probe, evidence->own.mark_timeline,\n"
-         "\t\t\t\t\tevidence->own.mark_lsn))\n",
-         "\t    probe->timeline == 0)\n")]),
     "members-unordered": ("contract_is_valid", "a contract may name a member twice", [
         ("form.c",
          "\t\t    (i > 0 && contract->members[i] <= contract->members[i - 1]))\n",

@@ -10,6 +10,7 @@
 #include "authority/receipts.h"
 #include "common/log_line.h"
 #include "evidence/collect_receipts.h"
+#include "kernel/intact.h"
 #include "kernel/proof/proof_majority.h"
 #include "records/peers/journal_report.h"
 #include "records/peers/member_lists.h"
@@ -83,7 +84,7 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		struct vouch_member_storage *it = &facts->storage.members[i];
 
-		it->is_witness = evidence->witnesses.nodes[i].journal;
+		it->is_witness = vouch__node_judge(evidence, i).journal;
 		it->online = evidence->nodes[i].online;
 		if (vouch__is_asserted(evidence, i, newest))
 			it->asserted = VOUCH_YES;

@@ -215,6 +215,8 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 
 	witness->journal = testimony->journal;
 	witness->uninterrupted = testimony->uninterrupted;
+	witness->primary_epoch = testimony->primary.epoch;
+	witness->primary_lsn = testimony->primary.lsn;
 	witness->generation = testimony->generation;
 	witness->epoch = last ? last->epoch : 0;
 	for (uint8_t i = 0; last && i < evidence->node_count; i++) {

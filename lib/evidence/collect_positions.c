@@ -2,7 +2,7 @@
 /* This file collects the WAL positions that the members have recorded of each
  * other (records/peers/peer_positions.h). */
 #include "evidence/collection.h"
-#include "evidence/judged_records.h"
+#include "kernel/contracts/positions.h"
 #include "kernel/proof/proof_publications.h"
 #include "records/peers/peer_positions.h"
 
@@ -131,17 +131,19 @@ static void former_collect(const struct vouch_collection *collection,
 	evidence->former_count = node + 1u;
 }
 
-/* The records are read only if some content of them could object. */
+/* Only an interrupted witness with a new incarnation needs these records. */
 void vouch__collect_former_positions(struct vouch_collection *collection,
 				     const struct vouch_notes_told *published)
 {
-	const struct vouch_noted own = { .condition = VOUCH_MALFORMED };
-	const struct vouch_noted seen = { .timeline = UINT32_MAX };
-	struct vouch_evidence *evidence = collection->evidence;
+	const struct vouch_evidence *evidence = collection->evidence;
 
-	for (uint8_t i = 0; i < evidence->witnesses.count; i++)
+	for (uint8_t i = 0; i < evidence->witnesses.count; i++) {
+		const char *incarnation = evidence->nodes[i].probe.incarnation;
+
 		if (evidence->witnesses.nodes[i].journal == VOUCH_YES &&
-		    vouch__may_have_older_journal(evidence, i, &own, &seen))
+		    evidence->witnesses.nodes[i].uninterrupted != VOUCH_YES &&
+		    incarnation[0] != '\0' &&
+		    !vouch__is_admitted(evidence, i, incarnation))
 			former_collect(collection, published, i);
-	vouch__journals_judge(evidence);
+	}
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "evidence/judged_records.h"
 
-#include "kernel/contracts/positions.h"
 #include "kernel/proof/proof_void.h"
 
 int vouch__rows_judge(struct vouch_evidence *evidence)
@@ -62,33 +61,16 @@ void vouch__claims_restore(struct vouch_evidence *evidence)
 	evidence->read_grant_count = 0;
 }
 
-static void older_journals_set(struct vouch_evidence *evidence,
-			       enum vouch_answer journal)
-{
-	for (uint8_t i = 0; i < evidence->former_count; i++)
-		if (vouch__may_have_older_journal(evidence, i,
-						  &evidence->former[i].own,
-						  &evidence->former[i].seen))
-			evidence->witnesses.nodes[i].journal = journal;
-}
-
-void vouch__journals_judge(struct vouch_evidence *evidence)
-{
-	older_journals_set(evidence, VOUCH_NO);
-}
-
 void vouch__records_judge(struct vouch_evidence *evidence)
 {
 	evidence->as_read = VOUCH_UNKNOWN;
 	(void)vouch__rows_judge(evidence);
 	vouch__claims_judge(evidence);
-	vouch__journals_judge(evidence);
 }
 
 static void records_restore(struct vouch_evidence *evidence)
 {
 	evidence->as_read = VOUCH_YES;
-	older_journals_set(evidence, VOUCH_YES);
 	vouch__claims_restore(evidence);
 	for (uint32_t i = 0; i < evidence->node_count; i++) {
 		struct vouch_probe *probe = &evidence->nodes[i].probe;
@@ -106,7 +88,7 @@ static int is_changed(const struct vouch_evidence *evidence)
 	for (uint32_t i = 0; i < evidence->node_count; i++)
 		if (evidence->read_epochs[i] != 0)
 			return 1;
-	return evidence->read_grant_count != 0 || evidence->former_count != 0;
+	return evidence->read_grant_count != 0;
 }
 
 enum vouch_error_code

@@ -21,9 +21,6 @@ void vouch__claims_judge(struct vouch_evidence *evidence);
 /* Takes vouch__claims_judge() back. Call it before you add a grant. */
 void vouch__claims_restore(struct vouch_evidence *evidence);
 
-/* A node with a new incarnation may have an older journal (positions.c). */
-void vouch__journals_judge(struct vouch_evidence *evidence);
-
 /* Judges all those records of a document that states `as_read`. */
 void vouch__records_judge(struct vouch_evidence *evidence);
 /* Does the reverse in a copy, which the caller frees. *as_read is NULL if the

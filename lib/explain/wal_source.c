@@ -5,25 +5,8 @@
  * conditions.
  */
 #include "explain/remedy.h"
-#include "kernel/parts.h"
+#include "kernel/intact.h"
 #include "kernel/rules.h"
-
-/* A machine that was rolled back to a snapshot is recognized only by the end of
- * its WAL. More WAL would hide the rollback, but would not restore the commits
- * that only this node had acknowledged (P6-S1). */
-static int is_set_back(const struct vouch_evidence *evidence)
-{
-	const struct vouch_node *own =
-		&evidence->nodes[evidence->request.candidate];
-
-	if (!vouch__keeps_noted(own))
-		return 1;
-	if (!vouch__has_mark(evidence))
-		return evidence->own.condition != VOUCH_ABSENT;
-	return !vouch__position_is_reached(&own->probe,
-					   evidence->own.mark_timeline,
-					   evidence->own.mark_lsn);
-}
 
 static int shows_more_wal(const struct vouch_finding *finding)
 {
@@ -56,9 +39,11 @@ uint8_t vouch__wal_source(const struct vouch_evidence *evidence,
 	const struct vouch_node *nodes = evidence->nodes;
 	uint8_t best = VOUCH_NO_NODE;
 
-	/* The earlier rules prove exclusion and lineage. */
+	/* The earlier rules prove exclusion and lineage. More WAL would hide a
+	 * rollback, but would not restore the commits that it has lost. */
 	if (verdict->deciding_rule < VOUCH_RULE_COVERAGE ||
-	    is_set_back(evidence))
+	    vouch__node_judge(evidence, evidence->request.candidate).wal ==
+		    VOUCH_NO)
 		return VOUCH_NO_NODE;
 	for (int i = 0; i < (int)verdict->finding_count; i++) {
 		const uint8_t node = (uint8_t)verdict->findings[i].node_b;

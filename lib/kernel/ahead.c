@@ -3,6 +3,7 @@
  * newer grant names a contract under which it may lack something (P6-S1). */
 #include "kernel/rules.h"
 #include "kernel/contracts/ahead.h"
+#include "kernel/intact.h"
 
 /* Some grant newer than the candidate's epoch may have happened. Where no
  * cluster keeps the grants, there may always be one that is not known here. */
@@ -152,17 +153,13 @@ void vouch__none_ahead_is_proven(struct vouch_scratch *scratch)
 int vouch__grant_is_candidates(const struct vouch_scratch *scratch,
 			       const struct vouch_grant *grant)
 {
-	const struct vouch_own_record *own = &scratch->evidence->own;
-
 	return grant->holder == scratch->candidate_node &&
 	       scratch->candidate->incarnation[0] != '\0' &&
 	       vouch__name_equal(scratch->candidate->incarnation,
 				 grant->incarnation) &&
 	       vouch__has_mark(scratch->evidence) &&
-	       vouch__position_is_reached(scratch->candidate,
-					  own->mark_timeline, own->mark_lsn) &&
-	       vouch__keeps_noted(
-		       &scratch->evidence->nodes[scratch->candidate_node]);
+	       vouch__wal_is_intact(scratch->evidence,
+				    scratch->evidence->request.candidate);
 }
 
 static void say_lacking(struct vouch_scratch *scratch, struct lacking lacking)

@@ -534,6 +534,7 @@ static enum vouch_reason holder_reason(const struct vouch_scratch *scratch)
 {
 	const struct vouch_evidence *evidence = scratch->evidence;
 	const struct vouch_probe *candidate = scratch->candidate;
+	struct vouch_integrity integrity;
 
 	if (scratch->holder_count == 0 || !scratch->holders_known ||
 	    vouch__held(scratch, 0)->holder != scratch->candidate_node)
@@ -544,11 +545,13 @@ static enum vouch_reason holder_reason(const struct vouch_scratch *scratch)
 		return VOUCH_R_HOLDER_AMNESIA;
 	if (!vouch__has_mark(evidence))
 		return VOUCH_R_HOLDER_NO_RECORD;
-	if (!vouch__position_is_reached(candidate, evidence->own.mark_timeline,
-					evidence->own.mark_lsn))
+	integrity = vouch__node_judge(evidence, evidence->request.candidate);
+	if (integrity.why == VOUCH_R_INTERSECT_AMNESIA)
 		return VOUCH_R_HOLDER_SHORT;
-	if (!vouch__keeps_noted(&evidence->nodes[scratch->candidate_node]))
-		return VOUCH_R_HOLDER_SET_BACK;
+	if (integrity.wal != VOUCH_YES)
+		return integrity.why == VOUCH_R_UNVERIFIED
+			       ? VOUCH_R_UNVERIFIED
+			       : VOUCH_R_HOLDER_SET_BACK;
 	if (witnesses(evidence, vouch__held(scratch, 0)->epoch) >
 	    evidence->node_count / 2)
 		return VOUCH_R_SAME_HOLDER;
@@ -565,7 +568,7 @@ static void say_not_same_holder(struct vouch_scratch *scratch,
 	struct vouch_finding *finding =
 		closed(scratch, reason, self, reason != VOUCH_R_NOT_HOLDER);
 
-	if (reason == VOUCH_R_HOLDER_NO_RECORD)
+	if (reason == VOUCH_R_HOLDER_NO_RECORD || reason == VOUCH_R_UNVERIFIED)
 		return;
 	if (reason == VOUCH_R_HOLDER_SET_BACK) {
 		cite_set_back(finding, scratch, self);

@@ -10,52 +10,13 @@
 #include "kernel/rules.h"
 #include "kernel/contracts/intersection.h"
 
-/* Is the noted life a later one than this? Then the machine was set back to before it,
- * and what the later life acknowledged is forgotten, however much this one has. Whoever
- * noted it saw this one before; or the note has more of the log: an earlier life cannot
- * have had more than the one that was admitted since. */
-int vouch__noted_is_later(const struct vouch_noted *noted, const char *incarnation,
-			  uint32_t timeline, uint64_t end)
-{
-	if (vouch__name_equal(noted->incarnation, incarnation))
-		return 0;
-	return vouch__name_equal(noted->before, incarnation) ||
-	       noted->timeline > timeline ||
-	       (noted->timeline == timeline && noted->lsn > end);
-}
-
-/* Has it still what this node was once seen to have, in this life or a later one? */
-static enum vouch_reason noted_reason(const struct vouch_node *node)
-{
-	const struct vouch_noted *noted = &node->noted;
-
-	if (noted->condition == VOUCH_ABSENT)
-		return VOUCH_R_NONE;
-	if (noted->condition != VOUCH_PRESENT || noted->timeline == 0 ||
-	    noted->lsn == 0 || noted->incarnation[0] == '\0')
-		return VOUCH_R_INTERSECT_NOTE_UNREAD;
-	if (vouch__name_equal(noted->incarnation, node->probe.incarnation) &&
-	    !vouch__position_is_reached(&node->probe, noted->timeline,
-					noted->lsn))
-		return VOUCH_R_INTERSECT_SET_BACK;
-	if (vouch__noted_is_later(noted, node->probe.incarnation,
-				  node->probe.timeline,
-				  vouch__probe_end(&node->probe)))
-		return VOUCH_R_INTERSECT_SET_BACK;
-	return VOUCH_R_NONE;
-}
-
-int vouch__keeps_noted(const struct vouch_node *node)
-{
-	return noted_reason(node) == VOUCH_R_NONE;
-}
-
 /* Does member i count towards S? The reason when it does not. */
 static enum vouch_reason member_reason(const struct vouch_scratch *scratch,
 				       uint8_t i)
 {
 	const struct vouch_evidence *evidence = scratch->evidence;
 	const struct vouch_probe *probe = &evidence->nodes[i].probe;
+	struct vouch_integrity integrity;
 
 	if (probe->condition != VOUCH_PRESENT ||
 	    probe->in_recovery != VOUCH_YES || probe->system_id == 0 ||
@@ -68,41 +29,15 @@ static enum vouch_reason member_reason(const struct vouch_scratch *scratch,
 		return VOUCH_R_ORDER_EARLY;
 	if (!vouch__is_admitted(evidence, i, probe->incarnation))
 		return VOUCH_R_INTERSECT_AMNESIA;
-	/* It once had more than it has now, whatever its incarnation says. A
-	 * mark that is missing is only an internal record (its agent renews the
-	 * incarnation for that); one that is unreadable leaves it open. */
-	if (i == scratch->candidate_node && !vouch__has_mark(evidence) &&
-	    evidence->own.condition != VOUCH_ABSENT)
-		return VOUCH_R_HOLDER_NO_RECORD;
-	if (i == scratch->candidate_node && vouch__has_mark(evidence) &&
-	    !vouch__position_is_reached(probe, evidence->own.mark_timeline,
-					evidence->own.mark_lsn))
-		return VOUCH_R_INTERSECT_AMNESIA;
 	if (probe->log_exhausted != VOUCH_YES || vouch__probe_end(probe) == 0)
 		return VOUCH_R_INTERSECT_UNREAD;
-	return noted_reason(&evidence->nodes[i]);
+	integrity = vouch__node_judge(evidence, i);
+	return integrity.wal == VOUCH_YES ? VOUCH_R_NONE : integrity.why;
 }
 
 int vouch__remembers(const struct vouch_scratch *scratch, uint8_t i)
 {
 	return member_reason(scratch, i) == VOUCH_R_NONE;
-}
-
-int vouch__ends_as_noted(const struct vouch_node *node)
-{
-	const struct vouch_noted *noted = &node->noted;
-	const struct vouch_stopped *stopped = &node->stopped;
-
-	if (noted->condition == VOUCH_ABSENT)
-		return 1;
-	if (noted->condition != VOUCH_PRESENT || noted->timeline == 0 ||
-	    noted->lsn == 0 || noted->incarnation[0] == '\0')
-		return 0;
-	return !vouch__noted_is_later(noted, stopped->incarnation,
-				      stopped->timeline, stopped->end_lsn) &&
-	       (noted->timeline < stopped->timeline ||
-		(noted->timeline == stopped->timeline &&
-		 noted->lsn <= stopped->end_lsn));
 }
 
 /* Its agent stopped it in order, after exclusion held or before, and says where its
@@ -119,7 +54,7 @@ static int is_stopped(const struct vouch_scratch *scratch, uint8_t i)
 	       node->stopped.order >= vouch__since(scratch) &&
 	       node->stopped.order < evidence->after.order &&
 	       vouch__is_admitted(evidence, i, node->stopped.incarnation) &&
-	       vouch__ends_as_noted(node);
+	       vouch__wal_is_intact(evidence, i);
 }
 
 /* Has the candidate all of that log? */
@@ -168,6 +103,10 @@ static struct vouch_intersection counted_in(const struct vouch_scratch *scratch,
 		found.stopped = node;
 		return found;
 	}
+	if (scratch->evidence->nodes[node].stopped.condition == VOUCH_PRESENT &&
+	    reason == VOUCH_R_INTERSECT_SHORT &&
+	    vouch__node_judge(scratch->evidence, node).wal == VOUCH_UNKNOWN)
+		reason = VOUCH_R_UNVERIFIED;
 	if (reason != VOUCH_R_NONE) {
 		/* Amnesia is the reason that people would not guess. */
 		if (found.missing == VOUCH_NO_NODE ||

@@ -107,10 +107,7 @@ static inline int vouch__grant_happened(const struct vouch_grant *grant)
     Equal(&Candidate(scratch->evidence)->incarnation[0],
           &grant->incarnation[0]) &&
     Marked(scratch->evidence) &&
-    Reached(Candidate(scratch->evidence),
-            scratch->evidence->own.mark_timeline,
-            scratch->evidence->own.mark_lsn) &&
-    KeptNoted(&scratch->evidence->nodes[scratch->evidence->request.candidate]);
+    WalIntact(scratch->evidence, scratch->evidence->request.candidate);
 */
 int vouch__grant_is_candidates(const struct vouch_scratch *scratch,
 			       const struct vouch_grant *grant);
@@ -264,24 +261,6 @@ vouch__intersect(const struct vouch_scratch *scratch,
 struct vouch_intersection
 vouch__intersect_others(const struct vouch_scratch *scratch, uint8_t node,
 			uint32_t k);
-
-/* Does the note tell of a later life than that one, whose log ends there? */
-/*@
-  requires \valid_read(noted) && \valid_read(incarnation + (0 .. VOUCH_NAME_SIZE - 1));
-  assigns \nothing;
-  ensures \result == 0 ==> !LaterLife(noted, incarnation, timeline, end);
-*/
-int vouch__noted_is_later(const struct vouch_noted *noted, const char *incarnation,
-			  uint32_t timeline, uint64_t end);
-
-/* Has it still what the members noted of it, and does none tell of a later life? */
-/*@
-  requires \valid_read(node) &&
-    node->probe.history_count <= VOUCH_HISTORY_MAX;
-  assigns \nothing;
-  ensures \result != 0 ==> KeptNoted(node);
-*/
-int vouch__keeps_noted(const struct vouch_node *node);
 
 /* Would the cluster's configuration have each later claim, and has this epoch's? */
 /*@

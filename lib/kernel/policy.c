@@ -10,6 +10,7 @@
  * standby misses the grant while its Pacemaker keeps running.
  */
 #include "kernel/contracts/policy.h"
+#include "kernel/intact.h"
 
 /* Half of the numbers that the loss of a site skips (site_order.h). */
 enum { EPOCH_GAP_MAX = 500 };
@@ -132,7 +133,8 @@ static int is_witness(const struct vouch_evidence *evidence, uint8_t node)
 	const struct vouch_node_witness *own = &evidence->witnesses.nodes[node];
 
 	return evidence->witnesses.condition == VOUCH_PRESENT &&
-	       own->journal == VOUCH_YES && own->uninterrupted == VOUCH_YES &&
+	       vouch__journal_is_intact(evidence, node) &&
+	       own->uninterrupted == VOUCH_YES &&
 	       own->generation >= evidence->witnesses.doubted;
 }
 

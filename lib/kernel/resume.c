@@ -134,15 +134,12 @@ static struct vouch_judgement accompanied(const struct vouch_evidence *evidence,
 	  loop invariant 0 <= i <= evidence->node_count;
 	  loop invariant \forall integer n; 0 <= n < i ==>
 	    ShowsJournal(evidence, n);
-	  loop invariant \forall integer n; 0 <= n < i ==>
-	    !MayBeRolledBack(&evidence->nodes[n]);
 	  loop assigns i;
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (evidence->nodes[i].online != VOUCH_YES ||
-		    evidence->witnesses.nodes[i].journal != VOUCH_YES ||
-		    vouch__may_be_rolled_back(&evidence->nodes[i]))
+		    !vouch__journal_is_intact(evidence, i))
 			return vouch__fails(VOUCH_R_SUSPENDED_ALONE, i, 0, 0);
 	}
 	return vouch__holds(VOUCH_R_SUSPENDED_HARMLESS, self, 0, 0);

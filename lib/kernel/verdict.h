@@ -380,7 +380,11 @@ enum vouch_outcome {
 	  "its unique indexes could accept duplicates",                        \
 	  "promote a node with the last primary's collation version, or "      \
 	  "accept the difference and REINDEX afterwards")                      \
-	X(OTHERS_EXCLUDED, "no former primary other than @n can write", "")
+	X(OTHERS_EXCLUDED, "no former primary other than @n can write", "")     \
+	X(UNVERIFIED,                                                          \
+	  "@n has not caught up with a primary since its restart, and may "    \
+	  "have been reverted to a snapshot",                                  \
+	  "every member responds")
 
 #ifdef VOUCH_CLUSTER_RULES_ONLY
 #define VOUCH_REASONS(X) VOUCH_CLUSTER_REASONS(X)

@@ -136,6 +136,9 @@ ROW(INTERSECT_SET_BACK, STAY, WAIT | YIELD, "@n once had more WAL than it has no
     "@n has lost WAL that it once had")
 ROW(INTERSECT_NOTE_UNREAD, STAY, WAIT | YIELD,
     "@n may have lost commits: the WAL positions that other nodes recorded for @n cannot be read.", "@n may have lost commits")
+ROW(UNVERIFIED, STAY, WAIT | YIELD,
+    "@n was restarted, and has not caught up with a primary since. If its disk was reverted, only a missing node has the last commits.",
+    "@n was restarted and may lack commits")
 ROW(BEHIND, STAY, WAIT | YIELD, "@m has more WAL than @n.", "@m has more WAL than @n", "Do not promote @n. On @m, run:",
     "vouch check")
 ROW(NOT_HOLDER, STAY, WAIT | YIELD, "@n was not the last primary.", "@n was not the last primary")

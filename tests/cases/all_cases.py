@@ -7,7 +7,7 @@ from typing import Any, Callable
 import cases
 
 for more in ("corners", "faults", "test_branches", "test_devices", "test_histories", "test_policies", "test_resume", "test_stopped",
-             "witnesses", "test_amendments", "interrupted", "rivals"):
+             "witnesses", "test_amendments", "interrupted", "rivals", "restarted"):
     importlib.import_module(more)
 
 # What it must decide, what makes its evidence, and its description.

@@ -2,7 +2,7 @@
 """Golden cases of a promotion that was interrupted before its epoch row."""
 from typing import Any, Callable
 
-from witnesses import Change, Evidence, claimed, old
+from witnesses import Change, Evidence, claimed, old, uninterrupted
 
 FORK = [{"timeline": 1, "end_lsn": old.LSN}]
 
@@ -16,7 +16,7 @@ def candidate_lost() -> Evidence:
     d["grants"].append(old.grant(2, "n3", outcome="open", members=("n1", "n2"), inc="i3"))
     d["fencing"].update(snapshot_epoch=2, snapshot_holder="n3")
     d["fencing"]["entries"][0]["node"] = "n3"
-    d["witnesses"]["nodes"][1]["uninterrupted"] = "yes"
+    uninterrupted(d, 0, 1)
     return d
 
 

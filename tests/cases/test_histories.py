@@ -13,7 +13,7 @@ def named():
     """The primary n1 was fenced, and every record names the present history."""
     d = fenced()
     d["claim"] = {"kind": "promotion"}
-    d["witnesses"] = {"condition": "present", "nodes": [{"journal": "yes", "epoch": 1, "holder": "n1"} for _ in d["nodes"]]}
+    d["witnesses"] = {"condition": "present", "nodes": [{"journal": "yes", "uninterrupted": "no", "epoch": 1, "holder": "n1"} for _ in d["nodes"]]}
     d["history"] = {
         "present": {"id": PRESENT, "first_epoch": 1},
         "records": [record(PRESENT, 1, "cluster"), record(PRESENT, 1, "journal")],

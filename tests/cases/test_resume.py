@@ -10,7 +10,7 @@ GUARDED = {"supported": "no"}
 
 def resume(name, expect, base=fenced, n2=DISCONNECTED, n3=DISCONNECTED, **facts):
     def change(d):
-        uninterrupted(claimed(d), 1)
+        uninterrupted(claimed(d), 1, 2)
         d["resume"] = {"order": 4, "nodes": [{}, n2, n3], **facts}
 
     case("resume-" + name, expect, base)(change)
@@ -97,7 +97,7 @@ resume("suspended-during-the-lowering", "veto 855", lambda: returns_alone(1), su
 @case("resume-suspended-beside-a-silent-journal", "veto 855", same_holder)
 def _(d):
     set_k(d, 1)
-    uninterrupted(claimed(d), 1)
+    uninterrupted(claimed(d), 1, 2)
     d["witnesses"]["nodes"][2].pop("journal", None)
     d["resume"] = {"suspended": "yes"}
 

@@ -50,8 +50,9 @@ def reinstalled(d: Evidence) -> None:
         d[view].update(by_majority="yes", voters=len(d["nodes"]))
 
 
-def uninterrupted(d: Evidence, node: int = 0) -> None:
-    d["witnesses"]["nodes"][node]["uninterrupted"] = "yes"
+def uninterrupted(d: Evidence, *nodes: int) -> None:
+    for node in nodes or [0]:
+        d["witnesses"]["nodes"][node]["uninterrupted"] = "yes"
 
 
 def silent_witness(d: Evidence) -> None:
@@ -70,9 +71,9 @@ def _(d: Evidence) -> None:
     """A commit of a later epoch would be on n1 or n2."""
 
 
-@case("two-of-three-of-an-earlier-release", "permit", synchronous)
+@case("two-of-three-without-a-report", "veto 540", synchronous)
 def _(d: Evidence) -> None:
-    """An admitted data directory needs no report."""
+    """n2 has not shown that it was restarted too."""
     d["witnesses"]["nodes"][1] = {}
 
 
@@ -172,15 +173,15 @@ def _(d: Evidence) -> None:
     d["own"].update(ended_epoch=0, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
 
 
-@case("uninterrupted-standby-may-have-missed-a-failover", "veto 700", synchronous)
+@case("uninterrupted-standby-may-have-missed-a-failover", "veto 540", synchronous)
 def _(d: Evidence) -> None:
     """n3 may have been promoted while n1 was off. n2 can miss that grant, and its server does not respond."""
     silent_witness(d)
 
 
-@case("uninterrupted-standby-shows-its-wal", "permit", synchronous)
+@case("uninterrupted-standby-shows-its-wal", "veto 540", synchronous)
 def _(d: Evidence) -> None:
-    """A commit of n3 would be on n1 or n2."""
+    """n1 was restarted, and may have lost a commit that only n3 has."""
     uninterrupted(d, 1)
 
 
@@ -348,7 +349,7 @@ def _(d: Evidence) -> None:
 @case("beside-an-unclean-node", "veto 710", old.fenced)
 def _(d: Evidence) -> None:
     """n3 answers, but the grant would not reach its CIB."""
-    uninterrupted(d, 1)
+    uninterrupted(d, 1, 2)
     d["nodes"][2]["unclean"] = "yes"
 
 
@@ -363,7 +364,7 @@ def _(d: Evidence) -> None:
 @case("lowering-beside-a-voter", "permit", old.sealed)
 def _(d: Evidence) -> None:
     """Each majority has n1 or n2 in it."""
-    uninterrupted(d, 1)
+    uninterrupted(d, 0, 1)
     only_votes(d, 2)
     old.set_k(d, 1)
     d["offer"]["contract"] = old.contract(0, ())
@@ -443,7 +444,7 @@ def _(d: Evidence) -> None:
 
 def unknown_epoch(d: Evidence) -> None:
     """Epochs 2 and 3 both began timeline 2 at the same point. n2 may have the commits of either."""
-    uninterrupted(d)
+    uninterrupted(d, 0, 1)
     for node in d["nodes"]:
         node["probe"].update(timeline=2, history=[{"timeline": 1, "end_lsn": old.LSN_OLD}])
     d["nodes"][0]["probe"].update(epoch=2, epoch_timeline=2)

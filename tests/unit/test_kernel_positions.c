@@ -2,8 +2,8 @@
 /* P6-S1: what a recorded WAL position shows about a member's response. */
 #include "tests/unit/evidence_fixture.h"
 
-#include "evidence/judged_records.h"
 #include "kernel/contracts/positions.h"
+#include "kernel/intact.h"
 #include "kernel/proof/proof_interruption.h"
 #include "kernel/proof/proof_publications.h"
 
@@ -27,6 +27,28 @@ static const struct vouch_probe probe = { .condition = VOUCH_PRESENT,
 					  .history_count = 1,
 					  .history = { { 1, 50 } },
 					  .replayed_lsn = 100 };
+
+/* Returns true if the kernel takes the journal of this witness for lost. */
+static int loses_journal(const struct vouch_node *node)
+{
+	static struct vouch_evidence it = {
+		.node_count = 1, .witnesses.nodes[0].journal = VOUCH_YES
+	};
+
+	it.nodes[0] = *node;
+	it.nodes[0].probe.log_exhausted = VOUCH_YES;
+	return vouch__node_judge(&it, 0).journal == VOUCH_NO;
+}
+
+static int forgets_former(struct vouch_evidence *it,
+			  const struct vouch_noted *own,
+			  const struct vouch_noted *seen)
+{
+	it->node_count = 1;
+	it->witnesses.nodes[0].journal = VOUCH_YES;
+	it->former[0] = (struct vouch_former_positions){ *own, *seen };
+	return vouch__node_judge(it, 0).journal == VOUCH_NO;
+}
 
 static void the_stronger_objection_prevails(void **state)
 {
@@ -86,14 +108,14 @@ static void a_rollback_needs_a_record_of_that_incarnation(void **state)
 	node.probe = probe;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		node.noted = *rows[i].record;
-		assert_int_equal(vouch__may_be_rolled_back(&node),
+		assert_int_equal(loses_journal(&node),
 				 rows[i].expected);
 	}
 	node.noted = damaged;
 	node.probe.incarnation[0] = '\0';
-	assert_false(vouch__may_be_rolled_back(&node));
+	assert_false(loses_journal(&node));
 	node.probe.condition = VOUCH_ABSENT;
-	assert_false(vouch__may_be_rolled_back(&node));
+	assert_false(loses_journal(&node));
 }
 
 static void a_new_incarnation_does_not_hide_an_older_journal(void **state)
@@ -103,25 +125,25 @@ static void a_new_incarnation_does_not_hide_an_older_journal(void **state)
 	const struct vouch_noted *seen = NOTED("a", 2, 20);
 
 	(void)state;
-	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
+	assert_false(forgets_former(&it, own, seen));
 	it.nodes[0].probe = probe;
-	assert_true(vouch__may_have_older_journal(&it, 0, own, seen));
-	assert_false(vouch__may_have_older_journal(&it, 0, seen, own));
-	assert_false(vouch__may_have_older_journal(&it, 0, &absent, seen));
-	assert_true(vouch__may_have_older_journal(&it, 0, &damaged, seen));
+	assert_true(forgets_former(&it, own, seen));
+	assert_false(forgets_former(&it, seen, own));
+	assert_false(forgets_former(&it, &absent, seen));
+	assert_true(forgets_former(&it, &damaged, seen));
 	assert_false(
-		vouch__may_have_older_journal(&it, 0, NOTED("a", 0, 0), seen));
+		forgets_former(&it, NOTED("a", 0, 0), seen));
 	it.nodes[0].noted = *seen;
-	assert_false(vouch__may_have_older_journal(&it, 0, seen, own));
+	assert_false(forgets_former(&it, seen, own));
 	it.nodes[0].noted = damaged;
-	assert_true(vouch__may_have_older_journal(&it, 0, seen, own));
+	assert_true(forgets_former(&it, seen, own));
 	it.witnesses.nodes[0].uninterrupted = VOUCH_YES;
-	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
+	assert_false(forgets_former(&it, own, seen));
 	it.witnesses.nodes[0].uninterrupted = VOUCH_NO;
 	it.admission_count = 1;
 	it.admissions[0] =
 		(struct vouch_admission){ .serial = 1, .incarnation = "b" };
-	assert_false(vouch__may_have_older_journal(&it, 0, own, seen));
+	assert_false(forgets_former(&it, own, seen));
 }
 
 static void the_document_has_the_former_positions(void **state)
@@ -140,18 +162,15 @@ static void the_document_has_the_former_positions(void **state)
 	it.witnesses.nodes[0].journal = VOUCH_YES;
 	it.former[0].own = *NOTED("a", 2, 10);
 	it.former[0].seen = *NOTED("a", 2, 10);
-	vouch__journals_judge(&it);
-	assert_int_equal(it.witnesses.nodes[0].journal, VOUCH_YES);
+	assert_true(vouch__journal_is_intact(&it, 0));
 	it.former[0].seen.lsn++;
-	vouch__journals_judge(&it);
-	assert_int_equal(it.witnesses.nodes[0].journal, VOUCH_NO);
+	assert_false(vouch__journal_is_intact(&it, 0));
 
 	assert_int_equal(vouch__evidence_encode(&it, &text, &length, NULL), 0);
-	assert_non_null(strstr(text, "\"as_read\""));
 	assert_null(strstr(text, "\"no\""));
 	assert_int_equal(vouch__evidence_decode(text, length, &decoded, NULL),
 			 0);
-	assert_int_equal(decoded.witnesses.nodes[0].journal, VOUCH_NO);
+	assert_false(vouch__journal_is_intact(&decoded, 0));
 	free(text);
 }
 
@@ -202,15 +221,15 @@ static void a_stopped_standby_shows_its_rollback(void **state)
 
 	(void)state;
 	node.noted = *NOTED("b", 2, 100);
-	assert_false(vouch__may_be_rolled_back(&node));
+	assert_false(loses_journal(&node));
 	node.noted = *NOTED("b", 2, 101);
-	assert_true(vouch__may_be_rolled_back(&node));
+	assert_true(loses_journal(&node));
 	node.noted = *AFTER_B(2, 90);
-	assert_true(vouch__may_be_rolled_back(&node));
+	assert_true(loses_journal(&node));
 	node.noted = *NOTED("a", 2, 101);
-	assert_false(vouch__may_be_rolled_back(&node));
+	assert_false(loses_journal(&node));
 	node.noted = damaged;
-	assert_true(vouch__may_be_rolled_back(&node));
+	assert_true(loses_journal(&node));
 }
 
 static void a_later_position_contradicts_a_seal(void **state)

@@ -366,6 +366,7 @@ static struct allowed open_gaps[] = {
 	{ "resume.suspended", "unknown", NULL, 0 },
 	/* The reports are in the order of the nodes: the next one moves up. */
 	{ "resume.nodes", "del", NULL, 0 },
+	{ "witnesses.nodes", "del", NULL, 0 },
 	/* An open grant has met rule 850 for the grant before it. */
 	{ "grants.outcome", "unknown", "resume-connected-after-a-void-grant", 0 },
 	/* The candidate's own mark is a second guard against amnesia. The first

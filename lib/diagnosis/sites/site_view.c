@@ -5,6 +5,8 @@
 
 #include "authority/site_handover.h"
 #include "engines/postgresql/unprivileged.h"
+#include "evidence/collect.h"
+#include "kernel/intact.h"
 #include "records/peers/testimony.h"
 #include "records/sites/site_state.h"
 #include "storage/state_file.h"
@@ -229,6 +231,23 @@ static void testimony_add(const struct vouch_config *config, const char *node,
 					all->nodes);
 }
 
+/* A member that was rolled back still reports that it has every grant. So the
+ * kernel judges each journal, as it does for a promotion (P6-S1). */
+static void journals_judge(struct vouch_context *context,
+			   struct vouch_deadline deadline,
+			   struct testimonies *all)
+{
+	VOUCH_LOCAL(struct vouch_evidence, evidence);
+	const struct vouch_request request = { .id = "site" };
+	const int is_collected =
+		vouch__collect(context, &request, NULL, 0, deadline, evidence,
+			       VOUCH_IGNORED) == VOUCH_OK;
+
+	for (uint8_t i = 0; i < context->config->member_count; i++)
+		if (!is_collected || !vouch__journal_is_intact(evidence, i))
+			all->nodes[i].journal = VOUCH_NO;
+}
+
 /* Reads what the online members testify. Returns true if this node is an
  * uninterrupted witness, which needs no other node. */
 static int witnesses_read(struct vouch_context *context,
@@ -240,6 +259,7 @@ static int witnesses_read(struct vouch_context *context,
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = context->config;
 	uint32_t count = VOUCH_NODES_MAX;
+	int is_restart = 1;
 
 	/* Whatever cannot be read testifies to nothing. */
 	if (!context->cluster ||
@@ -263,7 +283,10 @@ static int witnesses_read(struct vouch_context *context,
 			continue;
 		vouch__testimony_of(notes, node->name, testimony);
 		testimony_add(config, node->name, testimony, all);
+		is_restart &= testimony->uninterrupted != VOUCH_YES;
 	}
+	if (is_restart)
+		journals_judge(context, deadline, all);
 	return 0;
 }
 

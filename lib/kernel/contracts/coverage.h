@@ -3,6 +3,7 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_COVERAGE_H
 #define VOUCH_KERNEL_CONTRACTS_COVERAGE_H
 
+#include "kernel/intact.h"
 #include "kernel/rules.h"
 
 /*@
@@ -80,14 +81,6 @@ static void say_not_last(struct vouch_scratch *scratch, int same);
   ensures 0 <= scratch->coverage_best < VOUCH_FINDINGS_MAX;
 */
 static void say_no_seal(struct vouch_scratch *scratch);
-
-/* proof_publications.h has the whole contract, which needs the witnesses. */
-/*@
-  requires \valid_read(evidence);
-  assigns \nothing;
-  ensures \result != 0 ==> evidence->seal.node < VOUCH_NODES_MAX;
-*/
-int vouch__seal_is_contradicted(const struct vouch_evidence *evidence);
 
 /*@
   requires Memory(scratch) && Findings(scratch->verdict);

@@ -3,15 +3,8 @@
 #ifndef VOUCH_KERNEL_CONTRACTS_INTERSECTION_H
 #define VOUCH_KERNEL_CONTRACTS_INTERSECTION_H
 
-#include "kernel/contracts/stop_record.h"
-
-/*@
-  requires \valid_read(node) &&
-    node->probe.history_count <= VOUCH_HISTORY_MAX;
-  assigns \nothing;
-  ensures \result == VOUCH_R_NONE ==> KeptNoted(node);
-*/
-static enum vouch_reason noted_reason(const struct vouch_node *node);
+#include "kernel/intact.h"
+#include "kernel/rules.h"
 
 /*@
   requires \valid_read(scratch) && \valid_read(scratch->evidence);

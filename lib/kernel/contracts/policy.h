@@ -56,8 +56,8 @@ static int
 cannot_miss(const struct vouch_evidence *evidence, uint8_t peer);
 
 /*@
-  requires \valid_read(evidence) && Bounds(evidence);
-  requires node < VOUCH_NODES_MAX;
+  requires \valid_read(evidence) && Form(evidence);
+  requires node < evidence->node_count;
   assigns \nothing;
   ensures \result != 0 ==> StaysWitness(evidence, node);
 */

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * What the members' records of each other's WAL positions show (P6-S1). Rules
- * 700 and 855 use these functions. So does the collector, because the evidence
- * has only one such record for each node.
+ * The evidence has only one of the members' records of each node's WAL position
+ * (P6-S1). The collector uses these functions to keep the strongest objection.
  */
 #ifndef VOUCH_KERNEL_CONTRACTS_POSITIONS_H
 #define VOUCH_KERNEL_CONTRACTS_POSITIONS_H
 
-#include "kernel/contracts/stop_record.h"
+#include "kernel/rules.h"
 
 /* The record exists, but its content is unknown. */
 #define VOUCH_IS_DAMAGED(record)                                               \
@@ -18,7 +17,7 @@
 /*@
   // The block has only definitions. It keeps them out of unrelated goals.
   axiomatic Positions {
-    predicate Damaged{L}(struct vouch_noted *r) =
+    predicate IsDamaged{L}(struct vouch_noted *r) =
       r->condition != VOUCH_ABSENT && r->condition != VOUCH_PRESENT;
 
     predicate Exceeds{L}(struct vouch_noted *a, struct vouch_noted *b) =
@@ -26,33 +25,15 @@
       (a->timeline == b->timeline && a->lsn > b->lsn);
 
     // The record does not object to the server's response.
-    predicate Satisfies{L}(struct vouch_probe *p, struct vouch_noted *r) =
+    predicate Accepts{L}(struct vouch_probe *p, struct vouch_noted *r) =
       r->condition == VOUCH_ABSENT ||
       (r->condition == VOUCH_PRESENT &&
-       (!Equal(&r->incarnation[0], &p->incarnation[0]) ||
-        Reached(p, r->timeline, r->lsn)) &&
-       !LaterLife(r, &p->incarnation[0], p->timeline, End(p)));
-
-    predicate NamesIncarnation{L}(struct vouch_node *n) =
-      n->probe.condition == VOUCH_PRESENT && n->probe.incarnation[0] != 0;
-
-    predicate NamesStopped{L}(struct vouch_node *n) =
-      n->probe.condition == VOUCH_ABSENT &&
-      n->stopped.condition == VOUCH_PRESENT && n->stopped.incarnation[0] != 0;
-
-    predicate RecordNames{L}(struct vouch_noted *r, char *incarnation) =
-      Equal(&r->incarnation[0], incarnation) ||
-      Equal(&r->before[0], incarnation);
-
-    // The record shows a rollback, or some content of it could.
-    predicate MayBeRolledBack{L}(struct vouch_node *n) =
-      (NamesIncarnation(n) &&
-       (Damaged(&n->noted) ||
-        (!KeptNoted(n) && RecordNames(&n->noted, &n->probe.incarnation[0])))) ||
-      (NamesStopped(n) &&
-       (Damaged(&n->noted) ||
-        (!EndsAsNoted(n) &&
-         RecordNames(&n->noted, &n->stopped.incarnation[0]))));
+       ((Equal(&r->incarnation[0], &p->incarnation[0]) &&
+         Reached(p, r->timeline, r->lsn)) ||
+        (!Equal(&r->incarnation[0], &p->incarnation[0]) &&
+         !Equal(&r->before[0], &p->incarnation[0]) &&
+         (r->timeline < p->timeline ||
+          (r->timeline == p->timeline && r->lsn <= End(p))))));
   }
 */
 /* clang-format on */
@@ -79,8 +60,8 @@ enum vouch_objection {
   requires probe->history_count <= VOUCH_HISTORY_MAX;
   assigns \nothing;
   ensures \result <= VOUCH_OBJECTION_DAMAGED;
-  ensures \result == VOUCH_OBJECTION_DAMAGED <==> Damaged(record);
-  ensures \result < VOUCH_OBJECTION_LOST_WAL ==> Satisfies(probe, record);
+  ensures \result == VOUCH_OBJECTION_DAMAGED <==> IsDamaged(record);
+  ensures \result < VOUCH_OBJECTION_LOST_WAL ==> Accepts(probe, record);
 */
 enum vouch_objection vouch__objection(const struct vouch_noted *record,
 				      const struct vouch_probe *probe);
@@ -91,8 +72,8 @@ enum vouch_objection vouch__objection(const struct vouch_noted *record,
   requires \valid_read(record) && \valid_read(other) && \valid_read(probe);
   requires probe->history_count <= VOUCH_HISTORY_MAX;
   assigns \nothing;
-  ensures \result == 0 && Damaged(record) ==> Damaged(other);
-  ensures \result != 0 && Damaged(other) ==> Damaged(record);
+  ensures \result == 0 && IsDamaged(record) ==> IsDamaged(other);
+  ensures \result != 0 && IsDamaged(other) ==> IsDamaged(record);
 */
 int vouch__record_prevails(const struct vouch_noted *record,
 			   const struct vouch_noted *other,
@@ -108,36 +89,5 @@ int vouch__record_prevails(const struct vouch_noted *record,
 */
 int vouch__publication_is_outdated(const struct vouch_noted *record,
 				   const struct vouch_probe *probe);
-
-/* A node that has lost only WAL starts with a new incarnation. With an old one,
- * its state directory was rolled back too, and may have lost a grant. */
-/*@
-  requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
-  assigns \nothing;
-  ensures \result == 0 ==> !MayBeRolledBack(node);
-  ensures \result != 0 ==> (NamesIncarnation(node) || NamesStopped(node)) &&
-    node->noted.condition != VOUCH_ABSENT;
-*/
-int vouch__may_be_rolled_back(const struct vouch_node *node);
-
-/* The same for a node with a new incarnation. `own` is the highest position of
- * its former incarnations according to its own records, and `seen` according to
- * the other members. `own` is zero if the node has no such record. */
-/*@
-  requires \valid_read(evidence) && \valid_read(own) && \valid_read(seen);
-  requires evidence->admission_count <= VOUCH_ADMISSIONS_MAX;
-  requires node < VOUCH_NODES_MAX;
-  assigns \nothing;
-  ensures \let n = &evidence->nodes[node];
-    \result == 0 ==>
-      evidence->witnesses.nodes[node].uninterrupted == VOUCH_YES ||
-      n->probe.incarnation[0] == 0 ||
-      Admitted(evidence, node, &n->probe.incarnation[0]) ||
-      (own->lsn == 0 && !Damaged(own)) ||
-      (!Damaged(&n->noted) && !Exceeds(seen, own));
-*/
-int vouch__may_have_older_journal(const struct vouch_evidence *evidence,
-				  uint8_t node, const struct vouch_noted *own,
-				  const struct vouch_noted *seen);
 
 #endif

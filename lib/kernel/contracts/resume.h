@@ -5,7 +5,7 @@
 
 #include "kernel/proof/proof_resume.h"
 
-#include "kernel/contracts/positions.h"
+#include "kernel/intact.h"
 
 /*@
   requires \valid_read(evidence) && Bounds(evidence);
@@ -75,11 +75,6 @@ disconnected(const struct vouch_evidence *evidence, uint32_t g);
   requires g < evidence->grant_count;
   assigns \nothing;
   ensures \result.holds != 0 ==> StaysAccompanied(evidence, g);
-  ensures \result.holds != 0 ==>
-    (evidence->grants[g].contract.k == 0 &&
-     evidence->own.ended_epoch == evidence->grants[g].epoch) ||
-    \forall integer n; 0 <= n < evidence->node_count ==>
-      !MayBeRolledBack(&evidence->nodes[n]);
 */
 static struct vouch_judgement
 accompanied(const struct vouch_evidence *evidence, uint32_t g);

@@ -5,8 +5,6 @@
 
 #include "kernel/proof/proof_witness.h"
 
-#include "kernel/contracts/positions.h"
-
 /*@
   requires \valid_read(evidence) && Complete(evidence);
   requires node < evidence->node_count;
@@ -32,25 +30,10 @@ static int cib_is_intact(const struct vouch_evidence *evidence, uint8_t node);
 static int is_wal_witness(const struct vouch_evidence *evidence, uint8_t node);
 
 /*@
-  // The server has read its WAL, or does not run.
-  predicate HasFinalPosition{L}(struct vouch_node *n) =
-    n->probe.log_exhausted == VOUCH_YES || n->probe.condition == VOUCH_ABSENT;
-*/
-
-/*@
-  requires \valid_read(node) && node->probe.history_count <= VOUCH_HISTORY_MAX;
-  assigns \nothing;
-  ensures \result == 0 && HasFinalPosition(node) ==> !MayBeRolledBack(node);
-*/
-static int is_rolled_back(const struct vouch_node *node);
-
-/*@
   requires \valid_read(evidence) && Complete(evidence);
   requires node < evidence->node_count;
   assigns \nothing;
   ensures \result != 0 ==> Testifies(evidence, node);
-  ensures \result != 0 && HasFinalPosition(&evidence->nodes[node]) ==>
-    !MayBeRolledBack(&evidence->nodes[node]);
 */
 static int testifies(const struct vouch_evidence *evidence, uint8_t node);
 
@@ -77,8 +60,7 @@ static int is_not_later(const struct vouch_evidence *evidence, uint64_t epoch, u
   // This member gives quorum, but may have forgotten a fencing and a grant.
   predicate ErasedVoter{L}(struct vouch_evidence *e, integer i) =
     e->nodes[i].online == VOUCH_YES &&
-    (e->witnesses.nodes[i].journal != VOUCH_YES ||
-     (HasFinalPosition(&e->nodes[i]) && MayBeRolledBack(&e->nodes[i])));
+    !JournalIntact(e, i);
 
   predicate AreErased{L}(struct vouch_evidence *e, subset a, integer n) =
     \forall integer j; 0 <= j < n && In(a, j) ==> ErasedVoter(e, j);

@@ -51,6 +51,12 @@ struct vouch_evidence {
 	struct vouch_branch_facts branch;
 	struct vouch_sites_facts site;
 	struct vouch_resume_facts resume;
+	/* The highest WAL position of each node's former incarnations, by its
+	 * own records and by those of the others. Zero from the count on. */
+	uint32_t former_count;
+	struct vouch_former_positions {
+		struct vouch_noted own, seen;
+	} former[VOUCH_NODES_MAX];
 #endif
 #ifndef __FRAMAC__
 	/* The records that claims.c has changed, as they were read. Only the
@@ -60,12 +66,6 @@ struct vouch_evidence {
 	struct vouch_grant read_grants[VOUCH_GRANTS_MAX];
 	uint64_t read_epochs[VOUCH_NODES_MAX]; /* 0: that row was not changed */
 	uint32_t read_epoch_timelines[VOUCH_NODES_MAX];
-	/* The highest WAL position of each node's former incarnations, by its
-	 * own records and by those of the others. See contracts/positions.h. */
-	uint32_t former_count;
-	struct vouch_former_positions {
-		struct vouch_noted own, seen;
-	} former[VOUCH_NODES_MAX];
 #endif
 };
 

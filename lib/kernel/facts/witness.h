@@ -17,6 +17,10 @@ struct vouch_node_witness {
 	enum vouch_answer journal;
 	/* Pacemaker has run there without interruption since that moment. */
 	enum vouch_answer uninterrupted;
+	/* The primary's flush position at that moment, which bounds all that this
+	 * node acknowledged earlier. Zero: its own claim has proven that it had
+	 * every commit, or it runs release 0.4.0. */
+	uint64_t primary_epoch, primary_lsn;
 	/* The newest grant in its journal that took place; 0: none. */
 	uint64_t epoch;
 	uint8_t holder;

@@ -10,6 +10,18 @@
 #include "kernel/facts/facts.h"
 #include "kernel/verdict.h"
 
+#ifndef VOUCH_DEFINES_INTACT
+/*@
+  // Node i has all its WAL, or all its grants; the seal names all WAL of its
+  // node. contracts/intact.h has the definitions.
+  axiomatic Integrity {
+    predicate WalIntact{L}(struct vouch_evidence *e, integer i) reads *e;
+    predicate JournalIntact{L}(struct vouch_evidence *e, integer i) reads *e;
+    predicate SealIntact{L}(struct vouch_evidence *e) reads *e;
+  }
+*/
+#endif
+
 /* --- the same evidence at two moments ------------------------------------------ */
 
 /*@
@@ -556,48 +568,22 @@
 
 /* --- coverage (P6-S1) ------------------------------------------------------------ */
 
-/*@
-  // The note is of another life than this one, whose log ends there: one that was seen
-  // after it, or had more of the log than any that came before it.
-  predicate LaterLife{L}(struct vouch_noted *n, char *incarnation,
-                         integer timeline, integer end) =
-    !Equal(&n->incarnation[0], incarnation) &&
-    (Equal(&n->before[0], incarnation) || timeline < n->timeline ||
-     (timeline == n->timeline && end < n->lsn));
+#ifdef VOUCH_DEFINES_INTACT
+#include "kernel/contracts/intact.h"
+#endif
 
+/*@
   // Node x answered since the observation `since`, and remembers all that it
   // ever acknowledged: it belongs to S.
-  predicate KeptNoted{L}(struct vouch_node *n) =
-    n->noted.condition == VOUCH_ABSENT ||
-    (n->noted.condition == VOUCH_PRESENT && n->noted.lsn != 0 &&
-     (!Equal(&n->noted.incarnation[0], &n->probe.incarnation[0]) ||
-      Reached(&n->probe, n->noted.timeline, n->noted.lsn)) &&
-     !LaterLife(&n->noted, &n->probe.incarnation[0], n->probe.timeline,
-                End(&n->probe)));
-
   predicate Counts{L}(struct vouch_evidence *e, integer x, integer since) =
     Answers(Server(e, x)) && Server(e, x)->system_id != 0 &&
     Server(e, x)->system_id == Candidate(e)->system_id &&
     since <= Server(e, x)->order &&
     Admitted(e, x, &Server(e, x)->incarnation[0]) &&
-    (x == e->request.candidate ==>
-      e->own.condition == VOUCH_ABSENT ||
-      (Marked(e) &&
-       Reached(Server(e, x), e->own.mark_timeline, e->own.mark_lsn))) &&
     Server(e, x)->log_exhausted == VOUCH_YES && 0 < End(Server(e, x)) &&
-    KeptNoted(&e->nodes[x]) &&
+    WalIntact(e, x) &&
     History(Server(e, x)) && History(Candidate(e)) &&
     TimelineAt(Server(e, x), 0) == TimelineAt(Candidate(e), 0);
-
-  // No member noted more of the life that ended there, nor a later one.
-  predicate EndsAsNoted{L}(struct vouch_node *n) =
-    n->noted.condition == VOUCH_ABSENT ||
-    (n->noted.condition == VOUCH_PRESENT && n->noted.lsn != 0 &&
-     !LaterLife(&n->noted, &n->stopped.incarnation[0], n->stopped.timeline,
-                n->stopped.end_lsn) &&
-     (0 < n->noted.timeline < n->stopped.timeline ||
-      (n->noted.timeline == n->stopped.timeline &&
-       n->noted.lsn <= n->stopped.end_lsn)));
 
   // Or its own agent stopped it in order, says so since that observation, and knows
   // where its log ends.
@@ -607,7 +593,7 @@
     since <= e->nodes[x].stopped.order &&
     e->nodes[x].stopped.order < e->after.order &&
     Admitted(e, x, &e->nodes[x].stopped.incarnation[0]) &&
-    EndsAsNoted(&e->nodes[x]);
+    WalIntact(e, x);
 
   // The candidate has all of that log: both have the row of one epoch, which was
   // written once, on the timeline where both end.

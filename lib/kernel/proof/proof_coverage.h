@@ -59,7 +59,7 @@
   // ... and the candidate's log ends right after that record.
   predicate SealedLog{L}(struct vouch_evidence *e) =
     SealOfLast(e) && SameRecord(e) && e->tail.record_lsn < e->tail.end_lsn &&
-    e->tail.end_lsn == End(Candidate(e));
+    e->tail.end_lsn == End(Candidate(e)) && SealIntact(e);
 */
 
 /* --- after an interrupted promotion --- */
@@ -113,7 +113,7 @@
     Managed(e) && LacksRow(e) && e->seal.condition == VOUCH_PRESENT &&
     e->seal.unbroken == VOUCH_YES && e->seal.epoch == Candidate(e)->epoch &&
     ((SameRecord(e) && e->tail.end_lsn == End(Candidate(e))) ||
-     BeginsAtSeal(e)) &&
+     BeginsAtSeal(e)) && SealIntact(e) &&
     \exists integer g; 0 <= g < e->grant_count &&
       e->seal.epoch == e->grants[g].epoch &&
       e->seal.node == e->grants[g].holder &&
@@ -213,9 +213,7 @@
     e->grants[g].holder == e->request.candidate &&
     Named(&Candidate(e)->incarnation[0]) &&
     Equal(&Candidate(e)->incarnation[0], &e->grants[g].incarnation[0]) &&
-    Marked(e) &&
-    Reached(Candidate(e), e->own.mark_timeline, e->own.mark_lsn) &&
-    KeptNoted(&e->nodes[e->request.candidate]);
+    Marked(e) && WalIntact(e, e->request.candidate);
 
   predicate SameHolder{L}(struct vouch_evidence *e) =
     \exists integer g; LastWriter(e, g) && Itself(e, g) &&

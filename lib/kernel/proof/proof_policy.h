@@ -56,7 +56,7 @@
       e->nodes[p].probe.condition == VOUCH_ABSENT));
 
   predicate StaysWitness{L}(struct vouch_evidence *e, integer w) =
-    e->witnesses.nodes[w].journal == VOUCH_YES &&
+    JournalIntact(e, w) &&
     e->witnesses.nodes[w].uninterrupted == VOUCH_YES;
 
   predicate MayLower{L}(struct vouch_evidence *e, integer w) =

@@ -29,17 +29,4 @@
 */
 int vouch__needs_publications(const struct vouch_evidence *e);
 
-/*@
-  requires \valid_read(e);
-  assigns \nothing;
-  ensures \result != 0 ==> e->seal.node < VOUCH_NODES_MAX;
-  ensures \result == 0 && e->seal.node < VOUCH_NODES_MAX &&
-    e->witnesses.nodes[e->seal.node].uninterrupted != VOUCH_YES ==>
-    \let r = &e->nodes[e->seal.node].noted; r->condition == VOUCH_ABSENT ||
-    (r->condition == VOUCH_PRESENT &&
-     (r->timeline != e->seal.timeline || r->lsn <= e->tail.end_lsn ||
-      !Equal(&r->incarnation[0], &e->seal.incarnation[0])));
-*/
-int vouch__seal_is_contradicted(const struct vouch_evidence *e);
-
 #endif

@@ -41,7 +41,7 @@
 
   predicate ShowsJournal{L}(struct vouch_evidence *e, integer n) =
     e->nodes[n].online == VOUCH_YES &&
-    e->witnesses.nodes[n].journal == VOUCH_YES;
+    JournalIntact(e, n);
 
   predicate StaysAccompanied{L}(struct vouch_evidence *e, integer g) =
     (e->claim.kind == VOUCH_KIND_PROMOTION && e->grants[g].contract.k == 0 &&

@@ -29,11 +29,11 @@
   predicate LacksLaterWal{L}(struct vouch_evidence *e, integer i) =
     \let n = &e->nodes[i];
     ((Answers(&n->probe) && n->probe.log_exhausted == VOUCH_YES &&
-      Admitted(e, i, &n->probe.incarnation[0]) && KeptNoted(n) &&
+      Admitted(e, i, &n->probe.incarnation[0]) && WalIntact(e, i) &&
       NotLater(e, n->probe.epoch, n->probe.timeline)) ||
      (n->probe.condition == VOUCH_ABSENT && SaysStopped(n) &&
       n->stopped.condition == VOUCH_PRESENT &&
-      Admitted(e, i, &n->stopped.incarnation[0]) && EndsAsNoted(n) &&
+      Admitted(e, i, &n->stopped.incarnation[0]) && WalIntact(e, i) &&
       NotLater(e, n->stopped.epoch, n->stopped.timeline)));
 
   predicate WalWitness{L}(struct vouch_evidence *e, integer i) =
@@ -46,7 +46,7 @@
   // before it promotes.
   predicate Testifies{L}(struct vouch_evidence *e, integer i) =
     WalWitness(e, i) ||
-    (Concurs(e, i) && e->witnesses.nodes[i].journal == VOUCH_YES &&
+    (Concurs(e, i) && JournalIntact(e, i) &&
      (i == e->request.candidate || CibIntact(e, i) ||
       Answers(&e->nodes[i].probe)));
 

@@ -466,9 +466,9 @@ static int is_cut_off(const struct vouch_context *context,
 		       vouch__deadline_within(deadline, CONNECT_MS), deadline);
 }
 
-int vouch__holder_is_seen(struct vouch_context *context,
-			  const struct vouch_cluster_grant *grant,
-			  struct vouch_deadline deadline)
+uint64_t vouch__holder_position(struct vouch_context *context,
+				const struct vouch_cluster_grant *grant,
+				struct vouch_deadline deadline)
 {
 	const struct vouch_member *member =
 		vouch__config_member(context->config, grant->holder);
@@ -476,12 +476,14 @@ int vouch__holder_is_seen(struct vouch_context *context,
 
 	deadline = vouch__deadline_within(deadline,
 					  context->config->probe_timeout_ms);
-	return member && !is_cut_off(context, member, deadline) &&
-	       context->engine->probe(context->config, member, deadline, probe,
-				      VOUCH_IGNORED) == VOUCH_OK &&
-	       member_is_writable(probe) && probe->epoch == grant->epoch &&
-	       probe->timeline == probe->epoch_timeline &&
-	       strcmp(probe->incarnation, grant->incarnation) == 0;
+	if (!member || is_cut_off(context, member, deadline) ||
+	    context->engine->probe(context->config, member, deadline, probe,
+				   VOUCH_IGNORED) != VOUCH_OK ||
+	    !member_is_writable(probe) || probe->epoch != grant->epoch ||
+	    probe->timeline != probe->epoch_timeline ||
+	    strcmp(probe->incarnation, grant->incarnation) != 0)
+		return 0;
+	return probe->replayed_lsn;
 }
 
 enum vouch_error_code

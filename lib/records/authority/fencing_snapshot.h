@@ -18,11 +18,11 @@
  * failover.
  */
 
-/* Returns true if the grant's primary is writable now, in the same epoch and
- * incarnation. */
-int vouch__holder_is_seen(struct vouch_context *context,
-			  const struct vouch_cluster_grant *grant,
-			  struct vouch_deadline deadline);
+/* Returns the flush position of the grant's primary, if it is writable now, in
+ * the same epoch and incarnation. Otherwise returns 0. */
+uint64_t vouch__holder_position(struct vouch_context *context,
+				const struct vouch_cluster_grant *grant,
+				struct vouch_deadline deadline);
 
 /* Records `history`, which was read first, if the grant's primary was seen
  * afterwards. Otherwise the record stays, and only new doubts about the

@@ -344,10 +344,10 @@ static enum vouch_history_step step_choose(struct vouch_context *context,
 		shared = NULL;
 	sight = (struct vouch_history_sight){
 		.journal_holder_writes =
-			own && vouch__holder_is_seen(context, own, deadline),
+			own && vouch__holder_position(context, own, deadline),
 		.cib_holder_writes =
 			shared &&
-			vouch__holder_is_seen(context, shared, deadline),
+			vouch__holder_position(context, shared, deadline),
 		.is_journal_holder =
 			own && strcmp(own->holder, context->config->node) == 0,
 		.cib_is_whole = vouch__cib_is_whole(context),

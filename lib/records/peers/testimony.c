@@ -21,6 +21,7 @@ struct seen {
 	 * and the life of its Pacemaker then. */
 	uint64_t witnessed;
 	char life[VOUCH_NAME_SIZE];
+	struct vouch_seen_primary primary;
 	/* Always 1. Without it, 0.4.0 would take an offline member for an older
 	 * one, and this node for a witness (P6-S1). */
 	int lists_releases;
@@ -32,6 +33,8 @@ static VOUCH_TABLE(seen_shape, seen,
 	VOUCH_FIELD(seen, generation, "generation", U64),
 	VOUCH_OPTIONAL(seen, witnessed, "witnessed", U64),
 	VOUCH_OPTIONAL(seen, life, "life", NAME),
+	VOUCH_OPTIONAL(seen, primary.epoch, "primary_epoch", U64),
+	VOUCH_OPTIONAL(seen, primary.lsn, "primary_lsn", WIDE),
 	VOUCH_OPTIONAL(seen, lists_releases, "lists_releases", FLAG),
 	VOUCH_OPTIONAL(seen, has_noted, "noted", FLAG),
 	VOUCH_OPTIONAL(seen, has_site_heard, "site-heard", FLAG),
@@ -96,6 +99,7 @@ static enum vouch_error_code own_read(struct vouch_context *context,
 	grants_choose(grants, count, testimony);
 	seen_load(context->config, seen);
 	testimony->generation = seen->generation;
+	testimony->primary = seen->primary;
 	/* A journal that ends before that epoch was lost or replaced. */
 	testimony->journal =
 		seen->witnessed != 0 &&
@@ -157,6 +161,17 @@ enum vouch_error_code vouch__testimony_full(struct vouch_context *context,
 	testimony->uninterrupted =
 		is_uninterrupted(testimony, &seen, life) ? VOUCH_YES : VOUCH_NO;
 	return VOUCH_OK;
+}
+
+int vouch__may_be_reverted(struct vouch_context *context,
+			   struct vouch_deadline deadline)
+{
+	VOUCH_LOCAL(struct vouch_testimony, own);
+
+	return context->cluster_ops &&
+	       (vouch__testimony_full(context, deadline, own, VOUCH_IGNORED) !=
+			VOUCH_OK ||
+		own->uninterrupted != VOUCH_YES);
 }
 
 static int generation_read(struct vouch_context *context,
@@ -311,16 +326,17 @@ amendments_follow(struct vouch_context *context,
 }
 
 /* A holder that is lost is not waited for twice. */
-static int holder_writes(struct vouch_context *context,
-			 const struct vouch_sighted *sighted,
-			 const struct vouch_cluster_grant *grant,
-			 struct vouch_deadline deadline)
+static uint64_t holder_position(struct vouch_context *context,
+				const struct vouch_sighted *sighted,
+				const struct vouch_cluster_grant *grant,
+				struct vouch_deadline deadline)
 {
 	if (sighted->probed && sighted->probed->epoch == grant->epoch &&
 	    strcmp(sighted->probed->holder, grant->holder) == 0)
-		return sighted->holder_is_seen;
-	return !vouch__grant_is_ceded(grant) &&
-	       vouch__holder_is_seen(context, grant, deadline);
+		return sighted->holder_lsn;
+	return vouch__grant_is_ceded(grant)
+		       ? 0
+		       : vouch__holder_position(context, grant, deadline);
 }
 
 int vouch__holder_may_be_replaced(const struct vouch_config *config,
@@ -387,10 +403,19 @@ static int seen_advance(struct vouch_context *context,
 
 	if (!generation_read(context, &generation) || !newest)
 		return 0;
-	is_complete = (goes_on && generation.doubted <= seen->generation) ||
-		      (!may_lack_amendment(context->config, sighted->told, newest) &&
-		       may_rely_on(context->config, sighted, own, newest) &&
-		       holder_writes(context, sighted, newest, deadline));
+	is_complete = goes_on && generation.doubted <= seen->generation;
+	if (!is_complete &&
+	    !may_lack_amendment(context->config, sighted->told, newest) &&
+	    may_rely_on(context->config, sighted, own, newest)) {
+		const struct vouch_seen_primary primary = {
+			newest->epoch,
+			holder_position(context, sighted, newest, deadline)
+		};
+
+		is_complete = primary.lsn != 0;
+		if (is_complete && !goes_on)
+			seen->primary = primary;
+	}
 	if (is_complete) {
 		seen->is_damaged = 0;
 		seen->witnessed = VOUCH_LAST_EPOCH(own, AT_ALL);
@@ -445,6 +470,7 @@ void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 	seen_load(context->config, &seen);
 	seen.is_damaged = 0;
 	seen.witnessed = epoch;
+	seen.primary = (struct vouch_seen_primary){ 0 };
 	life_read(context, deadline, seen.life);
 	seen_store(context, &seen);
 }
@@ -479,6 +505,7 @@ struct granted {
 	struct json_object *grants;
 	struct witness {
 		enum vouch_answer journal, uninterrupted;
+		struct vouch_seen_primary primary;
 	} witness;
 	struct announced {
 		int is_present;
@@ -490,6 +517,8 @@ struct granted {
 static VOUCH_TABLE(witness_shape, witness,
 	VOUCH_FIELD_WORD(witness, journal, "journal", answer),
 	VOUCH_FIELD_WORD(witness, uninterrupted, "uninterrupted", answer),
+	VOUCH_OPTIONAL(witness, primary.epoch, "primary_epoch", U64),
+	VOUCH_OPTIONAL(witness, primary.lsn, "primary_lsn", WIDE),
 );
 static VOUCH_TABLE(announced_shape, announced,
 	VOUCH_FIELD(announced, is_present, "", PRESENT),
@@ -516,7 +545,8 @@ enum vouch_error_code vouch__testimony_put(struct json_object *notes,
 	const struct granted granted = {
 		testimony->generation,
 		grants,
-		{ testimony->journal, testimony->uninterrupted },
+		{ testimony->journal, testimony->uninterrupted,
+		  testimony->primary },
 		{ testimony->stores_announcements, testimony->announcement },
 		.amends = 1,
 		.admits = 1,
@@ -554,6 +584,7 @@ void vouch__testimony_read(const char *text, struct vouch_testimony *testimony)
 	testimony->generation = granted.generation;
 	testimony->journal = granted.witness.journal;
 	testimony->uninterrupted = granted.witness.uninterrupted;
+	testimony->primary = granted.witness.primary;
 	testimony->stores_announcements = granted.announced.is_present;
 	testimony->announcement = granted.announced.is;
 	testimony->defaults_to_module = granted.defaults_to_module;

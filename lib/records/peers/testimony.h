@@ -22,6 +22,11 @@
 
 enum { VOUCH_TESTIMONY_GRANTS = 4 };
 
+/* As in struct vouch_node_witness. */
+struct vouch_seen_primary {
+	uint64_t epoch, lsn;
+};
+
 struct vouch_testimony {
 	uint8_t told;	     /* 0: that member told nothing of the kind */
 	uint64_t generation; /* up to which it saw all; 0: never */
@@ -29,6 +34,7 @@ struct vouch_testimony {
 	struct vouch_cluster_grant grants[VOUCH_TESTIMONY_GRANTS];
 	/* As in struct vouch_node_witness. */
 	enum vouch_answer journal, uninterrupted;
+	struct vouch_seen_primary primary;
 	int stores_announcements; /* 0: an earlier release */
 	struct vouch_announcement announcement;
 	int defaults_to_module; /* 0: release 0.4.0 */
@@ -43,7 +49,7 @@ struct vouch_sighted {
 	const struct vouch_notes_told *told;
 	/* The grant whose holder was probed afterwards, or NULL, and the result. */
 	const struct vouch_cluster_grant *probed;
-	int holder_is_seen;
+	uint64_t holder_lsn; /* 0: it does not accept writes */
 };
 
 /* Notes that no grant is missing up to the CIB's present number, and that this node is
@@ -81,6 +87,10 @@ vouch__testimony_full(struct vouch_context *context, struct vouch_deadline deadl
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__releases_check(const struct vouch_config *config,
 		      const struct vouch_notes_told *told, struct vouch_error *error);
+/* Returns true unless Pacemaker has run here ever since this node last saw a
+ * primary. Without a cluster manager, returns false. */
+int vouch__may_be_reverted(struct vouch_context *context,
+			   struct vouch_deadline deadline);
 /* Returns true if a member publishes other records, but cannot open its journal.
  * It stores nothing now, and is a witness again after a repair (P6-S1). */
 int vouch__testimony_is_withheld(const struct vouch_notes_told *told,

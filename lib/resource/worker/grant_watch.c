@@ -11,6 +11,7 @@
 #include "common/host.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/journal_report.h"
+#include "records/peers/testimony.h"
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
 #include "storage/lock_file.h"
@@ -49,6 +50,8 @@ static enum vouch_error_code journal_update(struct grant_watch *it,
 
 /* A stopped member gets no notification of a promotion. If it knew the grant
  * without the fencing history, no fencing of that primary would count (P6-A1).
+ * If it was rebooted while no primary ran, a probe verifies it now. Only an
+ * action may publish the stop record, because a start withdraws it.
  */
 static void holder_record(struct grant_watch *it)
 {
@@ -64,6 +67,12 @@ static void holder_record(struct grant_watch *it)
 	AGENT_WARN(vouch__follow_holder(context, &it->granted,
 					vouch__deadline_in(HOLDER_MS),
 					&warning));
+	if (vouch__state_is_there(context->config, VOUCH_FILE_STOPPED) ==
+		    VOUCH_YES &&
+	    vouch__may_be_reverted(context, vouch__deadline_in(HOLDER_MS)))
+		AGENT_WARN(VOUCH_MANAGER(context, probe_request,
+					 vouch__deadline_in(HOLDER_MS),
+					 context->config->node, &warning));
 	vouch__journal_close(context->journal);
 	context->journal = NULL;
 }

@@ -149,21 +149,6 @@ SIM_REPLACE(struct vouch_claim_standing, vouch__claim_standing)
 	return standing;
 }
 
-SIM_REPLACE(int, vouch__may_have_older_journal)
-(const struct vouch_evidence *evidence, uint8_t node,
- const struct vouch_noted *own, const struct vouch_noted *seen)
-{
-	const int is_older =
-		__real_vouch__may_have_older_journal(evidence, node, own, seen);
-
-	if (!judge_is_off &&
-	    is_older != journal_is_doubtful(evidence, node, own, seen))
-		sim_fail("misjudged journal",
-			 "the kernel and provable.c differ on %s",
-			 evidence->nodes[node].name);
-	return is_older;
-}
-
 /* Each promotion and each `vouch check` passes here. */
 SIM_REPLACE(enum vouch_decision, vouch__gate_judge)
 (const struct vouch_evidence *evidence, char **document, char **verdict,

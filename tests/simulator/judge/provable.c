@@ -522,6 +522,74 @@ static int has_own_mark(evidence_t *e)
 			    e->own.mark_lsn);
 }
 
+static int is_running_since_verified(evidence_t *e, uint8_t node)
+{
+	return yes(e->nodes[node].online) && yes(e->witnesses.nodes[node].uninterrupted);
+}
+
+static const struct vouch_grant *last_promoted(evidence_t *e)
+{
+	const struct vouch_grant *last = NULL;
+
+	for (const struct vouch_grant *g = e->grants; g < e->grants + e->grant_count; g++)
+		if ((g->outcome == VOUCH_GRANT_DONE || g->outcome == VOUCH_GRANT_DISOWNED ||
+		     g->source == VOUCH_SOURCE_LOG) &&
+		    (!last || g->epoch > last->epoch))
+			last = g;
+	return last;
+}
+
+/* The guarantee covers no rollback with k=0, or in a restart of all nodes. */
+static int covers_no_rollback(evidence_t *e)
+{
+	uint32_t running = 0;
+
+	for (uint8_t i = 0; i < e->node_count; i++) {
+		const struct vouch_node *n = &e->nodes[i];
+		const enum vouch_answer says = e->witnesses.nodes[i].uninterrupted;
+
+		running += yes(says) || (says != VOUCH_NO && n->online != VOUCH_NO &&
+					 (n->probe.condition != VOUCH_ABSENT || n->stopped.condition != VOUCH_ABSENT));
+	}
+	return running == 0 || e->manager == VOUCH_MANAGER_NONE || e->claim.kind == VOUCH_KIND_UNSTATED ||
+	       (last_promoted(e) && last_promoted(e)->contract.k == 0);
+}
+
+static int is_in_candidate(evidence_t *e, uint64_t epoch, uint64_t lsn)
+{
+	const struct vouch_probe *c = candidate_of(e);
+
+	return epoch != 0 && lsn != 0 && (epoch == c->epoch ? has_position(c, c->epoch_timeline, lsn) : epoch < c->epoch);
+}
+
+static int may_hide_wal(evidence_t *e, uint8_t node)
+{
+	const struct vouch_node *n = &e->nodes[node];
+
+	if (answered(&n->probe) && yes(n->probe.in_recovery) && yes(n->probe.log_exhausted))
+		return 0;
+	if (!yes(n->online))
+		return 1;
+	if (e->witnesses.nodes[node].journal == VOUCH_NO)
+		return 0;
+	return n->probe.condition != VOUCH_ABSENT || n->stopped.condition != VOUCH_PRESENT || !is_stopped(n) ||
+	       n->stopped.timeline > candidate_of(e)->timeline ||
+	       !is_in_candidate(e, n->stopped.epoch, n->stopped.end_lsn);
+}
+
+/* An unrecorded rollback of this node cannot hide a commit within the fault budget. */
+static int is_beyond_suspicion(evidence_t *e, uint8_t node)
+{
+	const struct vouch_node_witness *says = &e->witnesses.nodes[node];
+	uint32_t hiding = 0;
+
+	for (uint8_t i = 0; i < e->node_count; i++)
+		hiding += (uint32_t)may_hide_wal(e, i);
+	return hiding == 0 || covers_no_rollback(e) ||
+	       (is_running_since_verified(e, node) &&
+		((says->primary_epoch | says->primary_lsn) == 0 || is_in_candidate(e, says->primary_epoch, says->primary_lsn)));
+}
+
 static int counts(evidence_t *e, uint8_t node, uint64_t since)
 {
 	const struct vouch_probe *p = &e->nodes[node].probe;
@@ -530,7 +598,7 @@ static int counts(evidence_t *e, uint8_t node, uint64_t since)
 	    !is_one_branch(candidate_of(e), p) ||
 	    !is_admitted(e, node, p->incarnation) || !yes(p->log_exhausted))
 		return 0;
-	if (!has_what_was_noted(&e->nodes[node]))
+	if (!has_what_was_noted(&e->nodes[node]) || !is_beyond_suspicion(e, node))
 		return 0;
 	/* An unreadable mark may be the only sign of a rollback. */
 	return node != e->request.candidate || e->own.condition == VOUCH_ABSENT ||
@@ -562,7 +630,7 @@ static int left_nothing(evidence_t *e, uint8_t node, uint64_t since)
 	    !is_stopped(n) || s->condition != VOUCH_PRESENT || s->order < since ||
 	    s->epoch == 0 || s->timeline == 0 || !is_admitted(e, node, s->incarnation))
 		return 0;
-	if (ends_before_record(n))
+	if (ends_before_record(n) || !is_beyond_suspicion(e, node))
 		return 0;
 	if (s->epoch < c->epoch && s->timeline < c->epoch_timeline)
 		return 1;
@@ -721,7 +789,7 @@ static int is_holder_itself(evidence_t *e, const struct epoch *held)
 {
 	return held->grant->holder == e->request.candidate &&
 	       same(held->grant->incarnation, candidate_of(e)->incarnation) &&
-	       has_own_mark(e) &&
+	       has_own_mark(e) && is_beyond_suspicion(e, e->request.candidate) &&
 	       has_what_was_noted(&e->nodes[e->request.candidate]);
 }
 
@@ -1083,6 +1151,8 @@ static int shows_its_wal(evidence_t *e, uint8_t node)
 	const struct vouch_probe *c = candidate_of(e), *p = &n->probe;
 	const struct vouch_stopped *s = &n->stopped;
 
+	if (!is_beyond_suspicion(e, node))
+		return 0;
 	if (answered(p))
 		return yes(p->in_recovery) && yes(p->log_exhausted) &&
 		       is_admitted(e, node, p->incarnation) && has_what_was_noted(n) &&
@@ -1121,6 +1191,30 @@ static int has_old_journal(const struct vouch_node *n)
 	       same(record->incarnation, incarnation) || same(record->before, incarnation);
 }
 
+/* A new incarnation remembers less of its predecessors than another member does. */
+static int forgets_former(evidence_t *e, uint8_t node)
+{
+	const struct vouch_node *n = &e->nodes[node];
+	const struct vouch_noted *own = &e->former[node].own, *seen = &e->former[node].seen;
+
+	if (yes(e->witnesses.nodes[node].uninterrupted) || same(n->probe.incarnation, "") ||
+	    is_admitted(e, node, n->probe.incarnation) || (own->lsn == 0 && own->condition <= VOUCH_PRESENT))
+		return 0;
+	return n->noted.condition > VOUCH_PRESENT || seen->timeline > own->timeline ||
+	       (seen->timeline == own->timeline && seen->lsn > own->lsn);
+}
+
+static int has_whole_journal(evidence_t *e, uint8_t node)
+{
+	uint32_t published = 0;
+
+	for (uint8_t i = 0; i < e->node_count; i++)
+		published += yes(e->nodes[i].online) && e->witnesses.nodes[i].journal != VOUCH_UNKNOWN;
+	return yes(e->witnesses.nodes[node].journal) && !has_old_journal(&e->nodes[node]) && !forgets_former(e, node) &&
+	       (is_running_since_verified(e, node) || published == e->node_count || covers_no_rollback(e) ||
+		(last_promoted(e) && is_running_since_verified(e, last_promoted(e)->holder)));
+}
+
 /* Sets of members, a bit for each. */
 struct witnesses {
 	uint32_t joined, by_wal, by_either, intact, uninterrupted;
@@ -1142,7 +1236,7 @@ static struct witnesses witnesses_of(evidence_t *e)
 			found.by_wal |= bit;
 		found.intact |= says->generation >= e->witnesses.doubted ? bit : 0;
 		/* What it published may be older than its own promotion. */
-		if (yes(says->journal) && !has_old_journal(&e->nodes[i]) && ((found.intact & bit) || is_standby(e, i)))
+		if (has_whole_journal(e, i) && ((found.intact & bit) || is_standby(e, i)))
 			found.by_either |= bit;
 		if (yes(says->journal) && yes(says->uninterrupted) && fencing_interrupts(e))
 			found.uninterrupted |= bit;
@@ -1217,7 +1311,7 @@ static int absent_nodes_may_have_fenced(evidence_t *e)
 
 	for (uint32_t i = 0; i < e->node_count; i++) {
 		absent += !yes(e->nodes[i].online);
-		erased += yes(e->nodes[i].online) && (!yes(e->witnesses.nodes[i].journal) || has_old_journal(&e->nodes[i]));
+		erased += yes(e->nodes[i].online) && !has_whole_journal(e, (uint8_t)i);
 	}
 	if (e->node_count >= 3 && absent && erased && 2 * (absent + erased) > e->node_count &&
 	    !(e->own.ended_epoch == 0 && e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
@@ -1531,23 +1625,4 @@ int provable(evidence_t *e, uint16_t *missing)
 			return 0;
 	*missing = 0;
 	return 1;
-}
-
-/* --- a journal after a rollback ------------------------------------------- */
-
-int journal_is_doubtful(evidence_t *e, uint8_t node,
-			const struct vouch_noted *own,
-			const struct vouch_noted *seen)
-{
-	const struct vouch_node *n = &e->nodes[node];
-
-	if (yes(e->witnesses.nodes[node].uninterrupted) ||
-	    same(n->probe.incarnation, "") ||
-	    is_admitted(e, node, n->probe.incarnation))
-		return 0;
-	if (own->lsn == 0 && own->condition <= VOUCH_PRESENT)
-		return 0;
-	return n->noted.condition > VOUCH_PRESENT ||
-	       seen->timeline > own->timeline ||
-	       (seen->timeline == own->timeline && seen->lsn > own->lsn);
 }

@@ -11,11 +11,6 @@ int provable(const struct vouch_evidence *evidence, uint16_t *missing);
 /* Returns true if the evidence has what a live contract change needs. */
 int amendable(const struct vouch_evidence *evidence);
 
-/* Returns true if the node's former positions leave its journal in doubt. */
-int journal_is_doubtful(const struct vouch_evidence *evidence, uint8_t node,
-			const struct vouch_noted *own,
-			const struct vouch_noted *seen);
-
 struct vouch_claim_standing;
 /* Returns true if that is what the rules may see of a record as it was read. */
 int standing_is_right(const struct vouch_evidence *evidence, uint32_t place,
