@@ -147,7 +147,7 @@ JUDGED: dict[str, list[Change]] = {
     "a re-cloned WAL testifies": [("witness.c", "vouch__is_admitted(evidence, node, of->probe.incarnation) &&", "")],
     "a damaged record shows no rollback": [
         ("intact.c", "return objection != VOUCH_R_INTERSECT_SET_BACK ||", "return")],
-    "an interrupted member counts": [("intact.c", "verified.for_wal = allowed.for_wal;", "verified.for_wal = 1;")],
+    "an interrupted member counts": [("intact.c", "it.of_wal || all.of_wal,", "1,")],
     "FALSE VETO: a restart of all nodes": [("intact.c", "int is_restart = 1;", "int is_restart = 0;")],
     "a sealed epoch has no successor": [("witness.c", " || grant->epoch <= sealed))", "))")],
     "an unclean member misses the grant": [("witness.c", "if (evidence->nodes[i].unclean != VOUCH_NO)", "if (0)")],
@@ -391,17 +391,23 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
         ("intact.c", "!vouch__name_equal(record->before, incarnation) &&", "")]),
     "intact-record-of-more-wal": ("record_objection", "another incarnation may have had more WAL", [
         ("intact.c", " &&\n\t\t\t  ends_at_or_after(node, record->timeline, record->lsn);", ";")]),
-    "intact-interrupted-wal": ("vouch__node_judge", "an interrupted member's WAL counts", [
-        ("intact.c", "verified.for_wal = allowed.for_wal;", "verified.for_wal = 1;")]),
-    "intact-interrupted-journal": ("vouch__node_judge", "an interrupted member's journal counts", [
-        ("intact.c", "if (allowed.for_journal)", "if (1)")]),
-    "intact-not-caught-up": ("vouch__node_judge", "a member counts as soon as it sees the primary", [
+    "intact-interrupted-wal": ("of_node", "an interrupted member's WAL counts", [
+        ("intact.c", "it.of_wal || all.of_wal,", "1,")]),
+    "intact-interrupted-journal": ("of_node", "an interrupted member's journal counts", [
+        ("intact.c", "it.of_journal || all.of_journal }", "1 }")]),
+    "intact-not-caught-up": ("of_node", "a member counts as soon as it sees the primary", [
         ("intact.c", "(seen->primary_epoch == 0 && seen->primary_lsn == 0) ||", "1 ||")]),
-    "intact-silent-member": ("allowance_of", "a silent member is taken to respond", [
-        ("intact.c", "all.for_wal = 0;", ";")]),
-    "intact-offline-journal": ("allowance_of", "an offline member is taken to publish its journal", [
-        ("intact.c", "all.for_journal = 0;", ";")]),
-    "intact-always-a-restart": ("allowance_of", "every failure passes for a restart of all nodes", [
+    "intact-falsely-void": ("of_node", "a restarted claimant's void claim is believed", [
+        ("intact.c", "!may_be_falsely_void(evidence, grant->epoch);", "1;")]),
+    "intact-wal-unverified": ("vouch__node_judge", "the judgement ignores an interruption for the WAL", [
+        ("intact.c", " && verified.of_wal)", ")")]),
+    "intact-journal-unverified": ("vouch__node_judge", "the judgement ignores an interruption for the journal", [
+        ("intact.c", "verified.of_journal ? VOUCH_YES", "1 ? VOUCH_YES")]),
+    "intact-silent-member": ("of_all", "a silent member is taken to respond", [
+        ("intact.c", "all.of_wal = 0;", ";")]),
+    "intact-offline-journal": ("of_all", "an offline member is taken to publish its journal", [
+        ("intact.c", "all.of_journal = 0;", ";")]),
+    "intact-always-a-restart": ("of_all", "every failure passes for a restart of all nodes", [
         ("intact.c", "is_restart = 0;", ";")]),
     "intact-stopped-ahead": ("is_accounted_for", "a stopped member may have more WAL", [
         ("intact.c", "of->stopped.end_lsn)));", "0)));")]),

@@ -155,17 +155,6 @@ outcome_find(struct vouch_context *context, struct vouch_cluster_grant *grant,
 	return VOUCH_OK;
 }
 
-/* A VM that is reverted to the moment of its claim finds no promotion either
- * (regression reverted-claimant-declares-void). So the grant stays open, and
- * the next promotion satisfies its contract. With k = 0 no node could. */
-static int may_hide_promotion(struct vouch_context *context,
-			      const struct vouch_cluster_grant *grant,
-			      struct vouch_deadline deadline)
-{
-	return grant->outcome == VOUCH_GRANT_VOID && grant->k > 0 &&
-	       vouch__may_be_reverted(context, deadline);
-}
-
 static void event_report(const struct vouch_context *context, uint64_t epoch,
 			 const char *what, const char *why)
 {
@@ -352,8 +341,6 @@ grant_resolve(struct vouch_context *context,
 		if (open) {
 			VOUCH_TRY(outcome_find(context, &grants[i], directory,
 					       marker, error));
-			if (may_hide_promotion(context, &grants[i], deadline))
-				continue;
 			VOUCH_TRY(vouch__record_grant(context->journal,
 						      &grants[i], error));
 		}

@@ -288,11 +288,6 @@ static int is_interrupted(const struct vouch_evidence *evidence, uint8_t node)
 		  of->stopped.condition == VOUCH_ABSENT)));
 }
 
-/* Why an interrupted member counts all the same. */
-struct allowance {
-	int for_wal, for_journal;
-};
-
 /* Returns the newest grant that took place, or the number of grants. */
 /*@
   requires \valid_read(evidence) && Form(evidence);
@@ -322,35 +317,60 @@ static uint32_t last_promotion(const struct vouch_evidence *evidence)
 	return last;
 }
 
-/*
- * A commit is on k + 1 members, and the budget is k. So one copy is left if
- * every member responds, and k = 0 allows for no rollback at all.
- *
- * The guarantee has two exceptions, whose evidence equals that of an ordinary
- * failure. One is a restart of all nodes. In the other, the last primary's node
- * has kept running, and so has a successor only after a false fencing.
- *
- * Without a cluster manager, nothing shows an interruption. Evidence that states
- * no claim has no such facts, and leads to no grant.
- */
+/* A VM that is reverted to the moment of its claim finds no promotion, and
+ * declares the grant void. Every journal then has that wrong outcome (regression
+ * reverted-claimant-declares-void). */
 /*@
   requires \valid_read(evidence) && Form(evidence);
   assigns \nothing;
-  ensures \result.for_wal != 0 ==> AllAccounted(evidence) || NoBudget(evidence);
-  ensures \result.for_journal != 0 ==> AllPublish(evidence) ||
-    NoBudget(evidence) || PrimaryRuns(evidence) || AcceptsLoss(evidence);
+  ensures \result == 0 ==> VoidsAreVerified(evidence, epoch);
 */
-static struct allowance allowance_of(const struct vouch_evidence *evidence)
+static int may_be_falsely_void(const struct vouch_evidence *evidence,
+			       uint64_t epoch)
 {
-	const uint32_t last = last_promotion(evidence);
-	struct allowance all = { 1, 1 };
+	/*@
+	  loop invariant 0 <= i <= evidence->grant_count;
+	  loop invariant \forall integer g; 0 <= g < i ==>
+	    !DoubtfulVoid(evidence, g, epoch);
+	  loop assigns i;
+	  loop variant evidence->grant_count - i;
+	*/
+	for (uint32_t i = 0; i < evidence->grant_count; i++) {
+		const struct vouch_grant *grant = &evidence->grants[i];
+
+		if (grant->outcome == VOUCH_GRANT_VOID && grant->epoch > epoch &&
+		    evidence->witnesses.nodes[grant->holder].uninterrupted ==
+			    VOUCH_NO)
+			return 1;
+	}
+	return 0;
+}
+
+/* Whether a rollback of one node could hide anything within the fault budget. */
+struct verification {
+	int of_wal, of_journal;
+};
+
+/* A commit is on k + 1 members, and the budget is k. So one copy is left if every
+ * member responds. A restart of all nodes is the first exception to the budget.
+ * Without a cluster manager, nothing shows an interruption. Evidence that states
+ * no claim has no such facts, and leads to no grant. */
+/*@
+  requires \valid_read(evidence) && Form(evidence);
+  assigns \nothing;
+  ensures \result.of_wal != 0 ==> AllAccounted(evidence) || Excepted(evidence);
+  ensures \result.of_journal != 0 ==> AllPublish(evidence) || Excepted(evidence);
+*/
+static struct verification of_all(const struct vouch_evidence *evidence)
+{
+	struct verification all = { 1, 1 };
 	int is_restart = 1;
 
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;
-	  loop invariant all.for_wal != 0 ==>
+	  loop invariant all.of_wal != 0 ==>
 	    \forall integer j; 0 <= j < i ==> Accounted(evidence, j);
-	  loop invariant all.for_journal != 0 ==> \forall integer j; 0 <= j < i ==>
+	  loop invariant all.of_journal != 0 ==> \forall integer j; 0 <= j < i ==>
 	    evidence->nodes[j].online == VOUCH_YES &&
 	    evidence->witnesses.nodes[j].journal != VOUCH_UNKNOWN;
 	  loop invariant is_restart != 0 ==>
@@ -359,25 +379,60 @@ static struct allowance allowance_of(const struct vouch_evidence *evidence)
 	  loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		if (all.for_wal && !is_accounted_for(evidence, i))
-			all.for_wal = 0;
+		if (all.of_wal && !is_accounted_for(evidence, i))
+			all.of_wal = 0;
 		if (evidence->nodes[i].online != VOUCH_YES ||
 		    evidence->witnesses.nodes[i].journal == VOUCH_UNKNOWN)
-			all.for_journal = 0;
+			all.of_journal = 0;
 		if (!is_interrupted(evidence, i))
 			is_restart = 0;
 	}
 	if (is_restart || evidence->manager == VOUCH_MANAGER_NONE ||
-	    evidence->claim.kind == VOUCH_KIND_UNSTATED ||
-	    (last < evidence->grant_count &&
-	     evidence->grants[last].contract.k == 0))
-		all.for_wal = all.for_journal = 1;
-	else if (evidence->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
-		 evidence->claim.kind == VOUCH_KIND_RESTORE ||
-		 (last < evidence->grant_count &&
-		  is_uninterrupted(evidence, evidence->grants[last].holder)))
-		all.for_journal = 1;
+	    evidence->claim.kind == VOUCH_KIND_UNSTATED)
+		all.of_wal = all.of_journal = 1;
 	return all;
+}
+
+/*@
+  requires \valid_read(evidence) && Form(evidence);
+  requires node < evidence->node_count;
+  assigns \nothing;
+  ensures \result.of_wal != 0 ==> WalVerified(evidence, node);
+  ensures \result.of_journal != 0 ==> JournalVerified(evidence, node);
+*/
+static struct verification of_node(const struct vouch_evidence *evidence,
+				   uint8_t node)
+{
+	const struct vouch_node_witness *seen = &evidence->witnesses.nodes[node];
+	const uint32_t last = last_promotion(evidence);
+	struct verification it = { 0, 0 }, all;
+
+	if (last < evidence->grant_count) {
+		const struct vouch_grant *grant = &evidence->grants[last];
+
+		/* With k = 0, the budget is empty. */
+		if (grant->contract.k == 0)
+			return (struct verification){ 1, 1 };
+		/* The second exception: a primary whose node has kept running has
+		 * a successor only after a false fencing. */
+		it.of_journal = (is_uninterrupted(evidence, node) ||
+				 is_uninterrupted(evidence, grant->holder)) &&
+				!may_be_falsely_void(evidence, grant->epoch);
+	}
+	if (evidence->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
+	    evidence->claim.kind == VOUCH_KIND_RESTORE)
+		it.of_journal = 1;
+	/* A reverted standby sees the primary before it has the lost commits
+	 * again (regression reverted-standby-sees-the-primary). */
+	it.of_wal =
+		is_uninterrupted(evidence, node) &&
+		((seen->primary_epoch == 0 && seen->primary_lsn == 0) ||
+		 candidate_has(evidence, seen->primary_epoch, seen->primary_lsn));
+	if (it.of_wal && it.of_journal)
+		return it;
+	all = of_all(evidence);
+	return (struct verification){ it.of_wal || all.of_wal,
+				      it.of_journal || all.of_journal };
 }
 
 /* --- the judgement -------------------------------------------------------- */
@@ -385,35 +440,20 @@ static struct allowance allowance_of(const struct vouch_evidence *evidence)
 struct vouch_integrity vouch__node_judge(const struct vouch_evidence *evidence,
 					 uint8_t node)
 {
-	const struct vouch_node_witness *seen = &evidence->witnesses.nodes[node];
+	const struct verification verified = of_node(evidence, node);
 	struct vouch_integrity result = { VOUCH_NO, VOUCH_NO, VOUCH_R_NONE };
-	struct allowance verified;
 
-	verified.for_journal = is_uninterrupted(evidence, node);
-	/* A reverted standby sees the primary before it has the lost commits
-	 * again (regression reverted-standby-sees-the-primary). */
-	verified.for_wal =
-		verified.for_journal &&
-		((seen->primary_epoch == 0 && seen->primary_lsn == 0) ||
-		 candidate_has(evidence, seen->primary_epoch, seen->primary_lsn));
-	if (!verified.for_wal) {
-		const struct allowance allowed = allowance_of(evidence);
-
-		verified.for_wal = allowed.for_wal;
-		if (allowed.for_journal)
-			verified.for_journal = 1;
-	}
 	result.why = mark_objection(evidence, node);
 	if (result.why == VOUCH_R_NONE)
 		result.why = record_objection(&evidence->nodes[node]);
-	if (result.why == VOUCH_R_NONE && verified.for_wal) {
+	if (result.why == VOUCH_R_NONE && verified.of_wal) {
 		result.wal = VOUCH_YES;
 	} else if (result.why == VOUCH_R_NONE) {
 		result.wal = VOUCH_UNKNOWN;
 		result.why = VOUCH_R_UNVERIFIED;
 	}
 	if (keeps_journal(evidence, node))
-		result.journal = verified.for_journal ? VOUCH_YES : VOUCH_UNKNOWN;
+		result.journal = verified.of_journal ? VOUCH_YES : VOUCH_UNKNOWN;
 	else if (evidence->witnesses.nodes[node].journal == VOUCH_UNKNOWN)
 		result.journal = VOUCH_UNKNOWN;
 	return result;

@@ -109,6 +109,12 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][2] = {"journal": "no", "uninterrupted": "no"}
 
 
+@case("claimant-declares-void", "veto 700", returned, 1)
+def _(d: Evidence) -> None:
+    """n2 may have been reverted to the moment of its claim. Only n3 would have the commits of that epoch."""
+    d["grants"].append(old.grant(2, "n2", outcome="void", members=("n1", "n3"), inc="i2"))
+
+
 def stopped_at(d: Evidence, lsn: str) -> None:
     del d["nodes"][2]["probe"]
     d["nodes"][2]["operations"]["last"] = "stop"

@@ -408,10 +408,6 @@ static struct allowed open_gaps[] = {
 	  "site-join-with-a-database site-promotion-after-being-replaced", 0 },
 	{ "site.other.*", "zero unknown",
 	  "site-promotion-after-being-replaced site-take-after-it-went-on", 0 },
-	/* The next node's record then takes the place of the reinstalled one's. */
-	{ "witnesses.nodes", "del",
-	  "witness-uninterrupted-beside-a-reinstalled-voter "
-	  "witness-uninterrupted-primary-ended-beside-a-reinstalled-voter", 0 },
 	/* The comparison of the WAL only objects. The collector reports one that
 	 * fails as a contradiction, too. */
 	{ "tail.condition", "*",

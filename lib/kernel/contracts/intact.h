@@ -132,15 +132,25 @@
     \forall integer h; 0 <= h < e->grant_count && Happened(&e->grants[h]) ==>
       e->grants[h].epoch <= e->grants[g].epoch;
 
-  // No rollback is within the fault budget, or it is the first exception.
-  predicate NoBudget{L}(struct vouch_evidence *e) =
+  predicate Excepted{L}(struct vouch_evidence *e) =
     AllInterrupted(e) || e->manager == VOUCH_MANAGER_NONE ||
-    e->claim.kind == VOUCH_KIND_UNSTATED ||
+    e->claim.kind == VOUCH_KIND_UNSTATED;
+
+  predicate NoBudget{L}(struct vouch_evidence *e) =
     \exists integer g; LastPromotion(e, g) && e->grants[g].contract.k == 0;
 
-  predicate PrimaryRuns{L}(struct vouch_evidence *e) =
+  predicate DoubtfulVoid{L}(struct vouch_evidence *e, integer g, integer epoch) =
+    e->grants[g].outcome == VOUCH_GRANT_VOID && epoch < e->grants[g].epoch &&
+    e->witnesses.nodes[e->grants[g].holder].uninterrupted == VOUCH_NO;
+
+  predicate VoidsAreVerified{L}(struct vouch_evidence *e, integer epoch) =
+    \forall integer g; 0 <= g < e->grant_count ==> !DoubtfulVoid(e, g, epoch);
+
+  // It has kept running, or the last primary's node has.
+  predicate Continues{L}(struct vouch_evidence *e, integer i) =
     \exists integer g; LastPromotion(e, g) &&
-      Uninterrupted(e, e->grants[g].holder);
+      (Uninterrupted(e, i) || Uninterrupted(e, e->grants[g].holder)) &&
+      VoidsAreVerified(e, e->grants[g].epoch);
 
   predicate AcceptsLoss{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
@@ -151,10 +161,11 @@
 
 /*@
   predicate WalVerified{L}(struct vouch_evidence *e, integer i) =
-    (Uninterrupted(e, i) && Recovered(e, i)) || AllAccounted(e) || NoBudget(e);
+    (Uninterrupted(e, i) && Recovered(e, i)) || AllAccounted(e) || NoBudget(e) ||
+    Excepted(e);
 
   predicate JournalVerified{L}(struct vouch_evidence *e, integer i) =
-    Uninterrupted(e, i) || AllPublish(e) || NoBudget(e) || PrimaryRuns(e) ||
+    Continues(e, i) || AllPublish(e) || NoBudget(e) || Excepted(e) ||
     AcceptsLoss(e);
 
   predicate JournalKept{L}(struct vouch_evidence *e, integer i) =

@@ -1206,13 +1206,17 @@ static int forgets_former(evidence_t *e, uint8_t node)
 
 static int has_whole_journal(evidence_t *e, uint8_t node)
 {
-	uint32_t published = 0;
+	const struct vouch_grant *last = last_promoted(e);
+	uint32_t published = 0, doubts = 0;
 
+	for (const struct vouch_grant *g = e->grants; last && g < e->grants + e->grant_count; g++)
+		doubts += g->epoch > last->epoch && g->outcome == VOUCH_GRANT_VOID &&
+			  e->witnesses.nodes[g->holder].uninterrupted == VOUCH_NO;
 	for (uint8_t i = 0; i < e->node_count; i++)
 		published += yes(e->nodes[i].online) && e->witnesses.nodes[i].journal != VOUCH_UNKNOWN;
 	return yes(e->witnesses.nodes[node].journal) && !has_old_journal(&e->nodes[node]) && !forgets_former(e, node) &&
-	       (is_running_since_verified(e, node) || published == e->node_count || covers_no_rollback(e) ||
-		(last_promoted(e) && is_running_since_verified(e, last_promoted(e)->holder)));
+	       (published == e->node_count || covers_no_rollback(e) ||
+		(last && !doubts && (is_running_since_verified(e, node) || is_running_since_verified(e, last->holder))));
 }
 
 /* Sets of members, a bit for each. */
