@@ -10,6 +10,7 @@
  *   4. removes a node that knows, and leaves the others to decide.
  *
  * The events are grouped by their effect, and never by a bug that they show.
+ * The incidents of the theme "rollback" aim at what a node has forgotten.
  */
 #include "schedule.h"
 
@@ -63,9 +64,16 @@ static const struct sim_breakpoint milestones[] = {
 	{ "any", "first.", 70 },       { "any", "first.acknowledgement", 1 },
 };
 
-int schedule_is_aimed(uint64_t seed)
+static int is_rollback(uint64_t seed)
 {
-	return seed % 5 == 0 || seed % 5 == 3;
+	return seed % 25 == 1 || seed % 25 == 11 || seed % 25 == 21;
+}
+
+const char *schedule_aim_of(uint64_t seed)
+{
+	if (is_rollback(seed))
+		return "rollback";
+	return seed % 5 == 0 || seed % 5 == 3 ? "aimed" : NULL;
 }
 
 /* --- steps ---------------------------------------------------------------- */
@@ -222,6 +230,15 @@ static void power_cut(struct schedule *schedule)
 	step->target.value = sim_chance(85);
 }
 
+/* The remaining nodes decide, perhaps with a node that returns. */
+static void decision_await(struct schedule *schedule)
+{
+	step_add(schedule, "report", NODE_PRIMARY)->after_ms = QUIET_MS;
+	step_add(schedule, sim_chance(25) ? "power-on" : "report", NODE_STANDBY)
+		->when = WHEN_SETTLED;
+	step_add(schedule, "report", NODE_PRIMARY)->when = WHEN_SETTLED;
+}
+
 static void incident_add(struct schedule *schedule)
 {
 	static const int cut_percent[AIMS] = { 15, 60, 100 };
@@ -245,26 +262,111 @@ static void incident_add(struct schedule *schedule)
 	for (int left = sim_chance(cut_percent[aim]) * ONE_OF(1, 1, 1, 2);
 	     left > 0; left--)
 		power_cut(schedule);
-	/* The remaining nodes decide, perhaps with a node that returns. */
-	step_add(schedule, "report", NODE_PRIMARY)->after_ms = QUIET_MS;
-	step_add(schedule, sim_chance(25) ? "power-on" : "report", NODE_STANDBY)
-		->when = WHEN_SETTLED;
-	step_add(schedule, "report", NODE_PRIMARY)->when = WHEN_SETTLED;
+	decision_await(schedule);
+}
+
+/* --- rollbacks and reinstallations ---------------------------------------- */
+
+/* The step comes in the reaction to a change, or seconds or minutes later. */
+static void moment_choose(struct step *step, int has_changed)
+{
+	if (has_changed && sim_chance(50))
+		milestone_aim(step);
+	else
+		step->after_ms = sim_random(ONE_OF(3000, 30000, 30000, 100000));
+}
+
+/* Returns true if it has added a change, to which vouch reacts. */
+static int change_add(struct schedule *schedule, int percent)
+{
+	struct step *step;
+
+	if (!sim_chance(percent))
+		return 0;
+	if (sim_chance(20)) {
+		step_add(schedule, "fencing-pauses", NODE_PRIMARY)
+			->target.value = 0;
+		step = step_add(schedule, "isolate,pause", NODE_PRIMARY);
+	} else {
+		step = step_add(schedule,
+				"power-off,power-off,server-crash,switchover,"
+				"switchover,contract-set,contract-set,rejoin,"
+				"node-standby,member-remove",
+				NODE_PRIMARY);
+	}
+	step->after_ms = sim_random(5000);
+	if (step->event->undo && sim_chance(60))
+		step->lasts_ms = 10000 + sim_random(60000);
+	return 1;
+}
+
+/* The node that knows best goes away, or all nodes restart. */
+static void absence_add(struct schedule *schedule, int after_ms)
+{
+	const int node = ONE_OF(NODE_PRIMARY, NODE_PRIMARY, NODE_STANDBY);
+	struct step *step = step_add(schedule, "fencing-leaves-off", node);
+
+	step->target.value = 0;
+	step->after_ms = after_ms;
+	step = step_add(schedule,
+			"power-off,power-off,power-off,power-off,isolate,"
+			"node-standby,blackout,server-crash",
+			NODE_SAME);
+	if (step->event == event_find("blackout"))
+		step->lasts_ms = 1 + sim_random(3000);
+}
+
+static struct step *loss_add(struct schedule *schedule, int node)
+{
+	return step_add(schedule,
+			"rollback,rollback,rollback,rollback,rollback,rollback,"
+			"reinstall,reinstall,backup-restored",
+			node);
+}
+
+/* A node gains commits or a grant after its snapshot, and then forgets them. */
+static void rollback_incident_add(struct schedule *schedule)
+{
+	const int node = sim_chance(20) ? 0 : sim_random(schedule->node_count);
+	const int is_absent_first = sim_chance(45);
+	int has_changed = change_add(schedule, 25), first;
+
+	moment_choose(step_add(schedule, "snapshot", node), has_changed);
+	if (sim_chance(60))
+		step_add(schedule, "stream-lag", NODE_STANDBY)->after_ms =
+			sim_random(5000);
+	has_changed = change_add(schedule, 45);
+	first = schedule->step_count;
+	/* The node then stays behind the positions that its peers have seen. */
+	if (sim_chance(25))
+		step_add(schedule, "cut", node)->target.value = 2;
+	if (is_absent_first)
+		absence_add(schedule, 0);
+	(void)loss_add(schedule, node);
+	moment_choose(&schedule->steps[first], has_changed);
+	if (!is_absent_first && sim_chance(80))
+		absence_add(schedule, sim_random(ONE_OF(100, 3000, 20000)));
+	if (sim_chance(15))
+		moment_choose(loss_add(schedule, NODE_STANDBY), 1);
+	decision_await(schedule);
 }
 
 void schedule_aim(struct schedule *schedule)
 {
 	const struct schedule ordinary = *schedule;
 	const struct step *next = ordinary.steps;
+	void (*const add)(struct schedule *) =
+		is_rollback(schedule->seed) ? rollback_incident_add
+					    : incident_add;
 
 	sim_random_seed(schedule->seed);
 	schedule->step_count = 0;
-	incident_add(schedule);
+	add(schedule);
 	while (schedule->step_count + INCIDENT_STEPS_MAX <= AIMED_STEPS_MAX &&
 	       sim_chance(55)) {
 		(void)step_add(schedule, "heal", NODE_PRIMARY);
 		step_add(schedule, "report", NODE_PRIMARY)->when = WHEN_SETTLED;
-		incident_add(schedule);
+		add(schedule);
 	}
 	schedule->steps_wanted = schedule->step_count;
 	schedule->faults_wanted = FAULTS_MIN;

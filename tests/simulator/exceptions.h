@@ -18,17 +18,41 @@
 	    "With synchronous replication and the [server module]") \
 	ROW(MANUAL_PRIMARY, "a manual primary that no agent reported", \
 	    "starting or promoting a server manually") \
-	ROW(ROLLBACK, "a rollback that no recorded position shows", \
-	    "a virtual machine that you roll back to a snapshot") \
 	ROW(FALSE_FENCING, "false fencing with k=0", \
-	    "on a suspended machine with `k=0`, if you accept data loss") \
-	ROW(ERASED_SUCCESSOR, "false fencing, and an erased successor with k=0", \
-	    "successor that continues with `k=0`, and loses its disk")
+	    "accepting data loss while a primary with `k=0` is only suspended") \
+	ROW(BUDGET, "more than k members have lost their storage", \
+	    "at most `k` members have lost or reverted their storage") \
+	ROW(COLD_START, "a rollback at a restart of all nodes", \
+	    "all online members have just restarted") \
+	ROW(RESUMED_PRIMARY, "lost storage beside a resumed primary", \
+	    "a replaced primary resumes")
 /* clang-format on */
+
+#define EXCUSE_ID(id, name, words) EXCUSE_##id,
+enum excuse { NO_EXCUSE, EXCUSES(EXCUSE_ID) };
 
 /* Returns true if there has been a primary whose grant needed no majority. */
 int oracle_has_minority_grant(void);
 int oracle_was_promoted_last(int node);
+/* Call this before a fault replaces the node's disk or data directory. */
+void oracle_storage_lose(int node, int is_reverted);
+
+/* --- budget.c --- */
+
+/* Returns the excuse that lost storage gives at present, if any. */
+enum excuse budget_excuse(void);
+/* Finds the members that have caught up. Call this every few seconds. */
+void budget_review(void);
+void budget_storage_lose(int node, int is_reverted);
+/* A grant or an amendment names that k, or the last primary has used it. */
+void budget_grant(int k);
+void budget_acknowledgement(int k);
+void budget_attempt_begin(int node);
+/* The node acts on what the members that are online know. */
+void budget_decision(int node);
+void budget_false_fencing(int node);
+/* The node's agent can no longer tell that the member is verified. */
+void budget_interrupt(int node);
 
 /* --- outages.c --- */
 

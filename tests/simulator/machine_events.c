@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The faults of machines, networks, disks and processes. */
 #include "exceptions.h"
+#include "postgresql/server.h"
 #include "schedule.h"
 
-static int lacks_database[SIM_NODES_MAX], has_recent_snapshot[SIM_NODES_MAX];
-static int disks_lost;
+static int lacks_database[SIM_NODES_MAX];
 
 /* --- power and pauses ----------------------------------------------------- */
 
@@ -218,13 +218,11 @@ static void database_restore(int node, int source)
  */
 static int reinstall(struct sim_target target)
 {
-	if (disks_lost++ > 0)
-		return 0;
+	oracle_storage_lose(target.node, 0);
 	sim_node_power(target.node, 0);
 	outage_cause_add(CAUSE_REINSTALL);
 	sim_disk_erase(target.node);
 	node_install(target.node);
-	oracle_disk_erase(target.node);
 	MODELS_CALL(reinstall, target.node);
 	lacks_database[target.node] = 1;
 	sim_node_power(target.node, 1);
@@ -235,7 +233,6 @@ static int reinstall(struct sim_target target)
 
 static int snapshot(struct sim_target target)
 {
-	has_recent_snapshot[target.node] = 1;
 	MODELS_CALL(snapshot, target.node);
 	return 1;
 }
@@ -243,15 +240,16 @@ static int snapshot(struct sim_target target)
 /* Without the event "snapshot", the node returns to the time of the setup. */
 static int rollback(struct sim_target target)
 {
-	if (disks_lost++ > 0)
-		return 0;
+	oracle_storage_lose(target.node, 1);
 	sim_node_power(target.node, 0);
-	oracle_roll_back(target.node, has_recent_snapshot[target.node]);
+	outage_cause_add(CAUSE_ROLLBACK);
+	MODELS_CALL(rollback, target.node);
+	lacks_database[target.node] = !pg_servers[target.node].data.system_id;
 	sim_node_power(target.node, 1);
 	return 1;
 }
 
-/* No record can show this loss. The tests of the oracle use it. */
+/* The budget does not count this loss, so that the oracle's tests can fail. */
 static int rollback_all(struct sim_target target)
 {
 	(void)blackout(target);

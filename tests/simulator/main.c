@@ -138,8 +138,8 @@ static int options_read(int argc, char **argv)
 
 static const char *theme_of(uint64_t seed)
 {
-	if (schedule_is_aimed(seed))
-		return "aimed";
+	if (schedule_aim_of(seed))
+		return schedule_aim_of(seed);
 	return seed < MODULE_SEEDS ? schedule_theme(seed)
 				   : module_schedule_theme(seed);
 }
@@ -153,7 +153,7 @@ static void schedule_choose(struct schedule *schedule, uint64_t seed)
 	else
 		schedule_generate(schedule, seed, options.kinds);
 	schedule->seed = seed;
-	if (!options.script && !options.kinds && schedule_is_aimed(seed))
+	if (!options.script && !options.kinds && schedule_aim_of(seed))
 		schedule_aim(schedule);
 	if (!options.checks)
 		return;

@@ -55,7 +55,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[13];
+extern const struct sim_model *const models[14];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \
@@ -83,7 +83,8 @@ const char *module_schedule_theme(uint64_t seed);
 
 /* --- aimed_schedules.c --- */
 
-int schedule_is_aimed(uint64_t seed);
+/* Returns the theme "aimed" or "rollback", or NULL for any other seed. */
+const char *schedule_aim_of(uint64_t seed);
 /* Replaces the first steps of a generated schedule, and keeps its cluster. */
 void schedule_aim(struct schedule *schedule);
 
@@ -128,9 +129,6 @@ void clients_commit(void);
 int clients_are_served(int64_t since);
 /* Checks the present primaries once more. */
 void oracle_finish(void);
-/* Returns the node to its snapshot, and records what the node has lost. */
-void oracle_roll_back(int node, int is_recent);
-void oracle_disk_erase(int node);
 /* Counts the acknowledged commits that a promotion of the node would lose. */
 int oracle_missing_count(int node);
 

@@ -3,6 +3,7 @@
  * This file writes vouch's records into the simulated CIB, with the updates and
  * the queries of lib/cluster/pacemaker/records.
  */
+#include "exceptions.h"
 #include "pacemaker/client.h"
 
 static const struct configuration *records(void)
@@ -161,6 +162,7 @@ claim_create(const struct vouch_cluster_grant *claim,
 	sim_trace(sim_here(), "claims epoch %" PRIu64 " with k=%d",
 		  claim->epoch, claim->k);
 	sim_oracle_claimed(sim_here());
+	budget_grant(claim->k);
 	grant_put(claim->epoch, claim);
 	return VOUCH_OK;
 }
@@ -377,6 +379,8 @@ grant_amend(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		return conflict(error);
 	sim_trace(sim_here(), "records amendment %u with k=%d of %u",
 		  grant->amendment.number, grant->k, grant->member_count);
+	budget_decision(sim_here());
+	budget_grant(grant->k);
 	grant_put(grant->epoch, amended);
 	sim_boundary("cluster.grant_update done");
 	if (vouch__amendment_is_pending(found) &&

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The entries that start, stop and promote a server. Each only makes a request
  * and waits, so the server goes on when the caller is killed. */
+#include "exceptions.h"
 #include "postgresql/server.h"
 
 static void command_line_set(struct pg_run *run,
@@ -148,6 +149,7 @@ static enum vouch_error_code claim(const struct vouch_config *config,
 
 	(void)progress;
 	*lock = NULL;
+	budget_attempt_begin(server->node);
 	VOUCH_TRY(pg_report_check(server, error));
 	if (!pg_awaits_hot_standby(server)) {
 		VOUCH_TRY(pg_connect("engine.claim lock", NULL,

@@ -306,6 +306,7 @@ static int backup_restore(struct sim_target target)
 		return 0;
 	if (!sim_node_runs(target.node))
 		return 0;
+	oracle_storage_lose(target.node, 0);
 	(void)crash(target);
 	for (int i = 0; i <= abs(target.value) % 16 && backup.flushed->previous;
 	     i++)

@@ -54,6 +54,7 @@ static int other_file_damage(struct sim_target target)
 		if (!sim_file_read(target.node, path))
 			continue;
 		sim_trace(target.node, "%s is overwritten", path);
+		budget_interrupt(target.node);
 		lacks_proof |= vouch__is_one_of(
 			path, VOUCH_LIST(STATE "/text-order", STATE "/seen"));
 		sim_file_write(target.node, path, GARBAGE);
