@@ -355,9 +355,9 @@ void schedule_aim(struct schedule *schedule)
 {
 	const struct schedule ordinary = *schedule;
 	const struct step *next = ordinary.steps;
-	void (*const add)(struct schedule *) =
-		is_rollback(schedule->seed) ? rollback_incident_add
-					    : incident_add;
+	void (*const add)(struct schedule *) = is_rollback(schedule->seed)
+						       ? rollback_incident_add
+						       : incident_add;
 
 	sim_random_seed(schedule->seed);
 	schedule->step_count = 0;

@@ -54,10 +54,10 @@ static int is_member(int node, int viewer)
 
 static int is_online(int node, int viewer)
 {
-	return sim_is_standalone ? sim_node_runs(node)
-				 : daemons[node].has_joined &&
-					   daemons[node].ring ==
-						   daemons[viewer].ring;
+	return sim_is_standalone
+		       ? sim_node_runs(node)
+		       : daemons[node].has_joined &&
+				 daemons[node].ring == daemons[viewer].ring;
 }
 
 /* --- the budget ----------------------------------------------------------- */

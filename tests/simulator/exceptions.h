@@ -34,6 +34,7 @@ enum excuse { NO_EXCUSE, EXCUSES(EXCUSE_ID) };
 /* Returns true if there has been a primary whose grant needed no majority. */
 int oracle_has_minority_grant(void);
 int oracle_was_promoted_last(int node);
+int oracle_is_acknowledged(int commit);
 /* Call this before a fault replaces the node's disk or data directory. */
 void oracle_storage_lose(int node, int is_reverted);
 

@@ -18,6 +18,8 @@ static const char usage[] =
 	"       simulate --events\n\n"
 	"  --schedules N  run N seeds, and shrink the first failure\n"
 	"  --keep-going   list all failures instead\n"
+	"  --no-shrink    only name the first failure\n"
+	"  --seeds A,B    skip all other seeds\n"
 	"  --only A,B     draw only these events\n"
 	"  --theme NAME   skip the seeds of other themes\n"
 	"  --seed N       print the trace of one seed\n"
@@ -33,6 +35,8 @@ static const char usage[] =
 	"  --kernel FILE  also judge this kernel, which has a seeded bug\n"
 	"  --vary         also give those kernels changed evidence\n"
 	"  --drop-sync K  omit the syncs of that kind of write\n"
+	"  --mutation N   switch on that mutation of the script 'mutate'\n"
+	"  --list-mutations  print the mutations that each seed reaches\n"
 	"  --no-judge     report only what the clients see\n"
 	"  --shrink       shrink the schedule if it fails\n"
 	"  -v, --verbose  add the trace, then the logs, then each boundary "
@@ -44,10 +48,10 @@ static const char usage[] =
 
 static struct {
 	uint64_t seed, schedules, jobs;
-	const char *script, *kinds, *theme;
+	const char *script, *kinds, *theme, *seeds;
 	int keeps_going, shrinks, verbosity, traces_setup, lists_events,
 		lists_themes;
-	int checks, sweeps, is_batch;
+	int checks, sweeps, is_batch, omits_shrinking;
 } options = { .jobs = 1 };
 
 static struct {
@@ -87,6 +91,12 @@ static int option_take(int letter)
 	case 't':
 		options.theme = optarg;
 		return 1;
+	case 'S':
+		options.seeds = optarg;
+		return 1;
+	case 'm':
+		return vouch__text_number(optarg, MUTATIONS_MAX,
+					  &mutation_chosen);
 	case 'd':
 		dropped_sync = optarg;
 		return sim_sync_kind_exists(optarg);
@@ -111,6 +121,10 @@ static int options_read(int argc, char **argv)
 		{ "theme", required_argument, NULL, 't' },
 		{ "drop-sync", required_argument, NULL, 'd' },
 		{ "kernel", required_argument, NULL, 'k' },
+		{ "seeds", required_argument, NULL, 'S' },
+		{ "mutation", required_argument, NULL, 'm' },
+		{ "list-mutations", no_argument, &mutations_are_listed, 1 },
+		{ "no-shrink", no_argument, &options.omits_shrinking, 1 },
 		{ "checks", no_argument, &options.checks, 1 },
 		{ "advice", no_argument, &follows_advice, 1 },
 		{ "strict", no_argument, &advice_is_strict, 1 },
@@ -259,6 +273,15 @@ static int is_wanted(uint64_t seed)
 	       (options.keeps_going || progress->failed == 0);
 }
 
+static int is_skipped(uint64_t seed)
+{
+	char text[24];
+
+	VOUCH_PRINT(text, "%" PRIu64, seed);
+	return (options.theme && strcmp(theme_of(seed), options.theme) != 0) ||
+	       (options.seeds && !vouch__list_has(options.seeds, ",", text));
+}
+
 static _Noreturn void cluster_run(uint64_t seed)
 {
 	struct schedule schedule;
@@ -270,17 +293,20 @@ static _Noreturn void cluster_run(uint64_t seed)
 	do {
 		struct outcome result;
 
-		if (options.theme &&
-		    strcmp(theme_of(seed), options.theme) != 0) {
+		if (is_skipped(seed)) {
 			progress->skipped++;
 			continue;
 		}
+		if (mutations_are_listed)
+			(void)fprintf(sim_output, "SEED %" PRIu64 "\n", seed);
 		schedule_choose(&schedule, seed);
 		result = schedule_run(&schedule, 0);
 		if (!result.kind[0])
 			progress->clean++;
 		else if (progress->failed++ == 0 || options.keeps_going)
-			failure_print(&schedule, result, !options.keeps_going);
+			failure_print(&schedule, result,
+				      !options.keeps_going &&
+					      !options.omits_shrinking);
 	} while (++seed % SEEDS_PER_CLUSTER != 0 && is_wanted(seed));
 	sim_exit(0);
 }

@@ -55,7 +55,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[14];
+extern const struct sim_model *const models[15];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \

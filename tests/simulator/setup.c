@@ -3,6 +3,7 @@
  */
 #include "authority/begin_history.h"
 #include "commands/members.h"
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 #include "schedule.h"
 
@@ -143,5 +144,6 @@ void cluster_set_up(const struct schedule *schedule)
 	(void)sim_run(WARM_UP_MS);
 	if (sim_primary() != 0 || !clients_are_served(sim_now() - 10000))
 		sim_fail("setup", "n1 does not acknowledge commits");
+	invariants_settled();
 	pg_first_backup = pg_servers[0].data;
 }

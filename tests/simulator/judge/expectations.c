@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* With these events a script requires more than every schedule can promise. */
+#include "invariants/invariants.h"
 #include "judge/judge.h"
 #include "postgresql/server.h"
 #include "schedule.h"
@@ -32,5 +33,6 @@ SIM_REPLACE(void, sim_oracle_acknowledged)(int node, int commit, int k)
 		sim_fail("false acknowledgement",
 			 "%d of %d standbys have commit %d", copies, k, commit);
 	__real_sim_oracle_acknowledged(node, commit, k);
+	invariants_acknowledgement(node, commit, k);
 	sim_milestone_acknowledged(node, pg_servers[node].run.id, k);
 }

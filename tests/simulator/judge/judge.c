@@ -6,6 +6,7 @@
 #include "authority/gate.h"
 #include "evidence/evidence_json.h"
 #include "exceptions.h"
+#include "invariants/invariants.h"
 #include "judge/provable.h"
 #include "kernel/contracts/positions.h"
 #include "kernel/proof/proof_void.h"
@@ -122,6 +123,7 @@ void judge_evidence(const struct vouch_evidence *evidence)
 		return;
 	sim_count("judged verdicts");
 	vouch__decide(evidence, &verdict);
+	invariants_evidence(evidence, verdict.permitted == 1);
 	objection = judge_objection(evidence, &verdict);
 	if (!objection)
 		return;

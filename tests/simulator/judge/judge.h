@@ -47,6 +47,16 @@ void variation_undo(struct variation *it);
 int standby_expect(struct sim_target target);
 int copies_expect(struct sim_target target);
 
+/* --- mutations.c --- */
+
+enum { MUTATIONS_MAX = 1000 };
+/* The mutations are numbered from 1. */
+extern uint64_t mutation_chosen;
+/* If this is set, each schedule prints the mutations that it reaches. */
+extern int mutations_are_listed;
+/* Returns the value of a condition, which is `mutated` for the chosen one. */
+int sim_mutation(unsigned number, int original, int mutated);
+
 /* --- transitions.c --- */
 
 int fact_orders_begin(struct sim_target target);

@@ -7,6 +7,7 @@
  * A write has the kind "file:ROW", for its row in storage/state_files.h, or
  * "record:TYPE" in the journal. README.md lists the other kinds.
  */
+#include "invariants/invariants.h"
 #include "machine/internal.h"
 #include "model.h"
 #include "storage/state_files.h"
@@ -179,6 +180,19 @@ void durable_name_change(const struct place *place)
 	write_report(file_kinds[row]);
 }
 
+void durable_replace(const struct place *place, const struct inode *inode)
+{
+	const enum vouch_state_file row =
+		row_find(place->directory, place->name);
+
+	if (row == VOUCH_FILE_JOURNAL)
+		invariants_journal_rotate(inode);
+	else if (row < VOUCH_FILE_JOURNAL && !is_temporary(place->name))
+		invariants_file_replace(
+			row, place->inode ? place->inode->cached.data : NULL,
+			inode->cached.data);
+}
+
 /* A writer of the journal may act on a record whose writer was killed. */
 void durable_file_open(const struct place *place)
 {
@@ -225,6 +239,8 @@ void durable_sync(struct inode *inode)
 
 	inode_sync(inode);
 	inode->syncs++;
+	if (S_ISREG(inode->mode) && strcmp(name_of(inode), "journal") == 0)
+		invariants_journal_sync();
 	if (completes)
 		milestone_pass("first.sync", write->kind);
 }

@@ -98,7 +98,7 @@ struct process {
 	char **argv, **variables;
 	uid_t user;
 	int has_dropped_root, has_session, dies_with_parent;
-	int64_t stalled_until;
+	int64_t began_ms, stalled_until;
 	struct open_file *files[DESCRIPTORS_MAX];
 	char line[LINE_SIZE], reason[LINE_SIZE];
 	size_t line_length;
@@ -123,6 +123,7 @@ void boundary_cached(const char *call);
 /* The system calls report each change, and each file that is opened for one. */
 void durable_contents_change(const struct inode *inode);
 void durable_name_change(const struct place *place);
+void durable_replace(const struct place *place, const struct inode *inode);
 void durable_file_open(const struct place *place);
 /* Like failure(). The thread now knows that its writes may not be durable. */
 int durable_failure(int number);

@@ -175,6 +175,7 @@ SIM_REPLACE(int, renameat2)
 	if (to.inode && has_entries(to.inode))
 		return failure(ENOTEMPTY);
 	inode = from.inode;
+	durable_replace(&to, inode);
 	place_link(&from, NULL);
 	place_link(&to, inode);
 	durable_name_change(&to);

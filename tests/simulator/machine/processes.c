@@ -360,6 +360,7 @@ pid_t sim_process_start(const struct sim_program *program)
 	if (++last_pid == PIDS_MAX)
 		sim_fail("busy loop", "too many processes were started");
 	process->pid = last_pid;
+	process->began_ms = sim_now();
 	process->program = *program;
 	process->argv = list_copy(program->argv);
 	process->variables = list_copy(program->environment);

@@ -2,6 +2,7 @@
 /* Virtual time, which jumps from one timer to the next, and randomness. */
 #include <sys/random.h>
 
+#include "invariants/invariants.h"
 #include "machine/internal.h"
 
 enum { TIMERS_MAX = 65536, SEQUENCES = 1024, TIMERS_AT_ONCE_MAX = 1000000 };
@@ -109,6 +110,7 @@ int sim_run(int64_t ms)
 		if (++at_once > TIMERS_AT_ONCE_MAX)
 			sim_fail("busy loop", "time does not advance");
 		timer_fire(heap_pop());
+		invariants_step();
 		if (sim_stop.pid)
 			return 0;
 	}

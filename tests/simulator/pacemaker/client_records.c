@@ -4,6 +4,7 @@
  * the queries of lib/cluster/pacemaker/records.
  */
 #include "exceptions.h"
+#include "invariants/invariants.h"
 #include "pacemaker/client.h"
 
 static const struct configuration *records(void)
@@ -163,6 +164,7 @@ claim_create(const struct vouch_cluster_grant *claim,
 		  claim->epoch, claim->k);
 	sim_oracle_claimed(sim_here());
 	budget_grant(claim->k);
+	invariants_claim(claim);
 	grant_put(claim->epoch, claim);
 	return VOUCH_OK;
 }
@@ -242,6 +244,7 @@ outcome_write(const struct vouch_cluster_grant *found,
 					"the grant was removed");
 	closed = copy_of(found, sizeof(*found));
 	closed->outcome = outcome;
+	invariants_outcome(closed);
 	grant_put(closed->epoch, closed);
 	return VOUCH_OK;
 }
@@ -334,6 +337,7 @@ static enum vouch_error_code seal_begin(struct vouch_cluster *cluster,
 	/* The new seal replaces an earlier one, whether that was stored or not.
 	 */
 	(void)seal_end(cluster, VOUCH_IGNORED);
+	invariants_seal(seal);
 	cluster->seal = copy_of(seal, sizeof(*seal));
 	cluster->seal_deadline = deadline;
 	if (cib_is_current(sim_here()) && sim_chance(70))
@@ -381,6 +385,7 @@ grant_amend(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		  grant->amendment.number, grant->k, grant->member_count);
 	budget_decision(sim_here());
 	budget_grant(grant->k);
+	invariants_claim(amended);
 	grant_put(grant->epoch, amended);
 	sim_boundary("cluster.grant_update done");
 	if (vouch__amendment_is_pending(found) &&

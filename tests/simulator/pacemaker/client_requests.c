@@ -3,6 +3,7 @@
  * This file has the entries of the cluster's table for which the real module
  * runs crm_attribute, attrd_updater or crm_resource.
  */
+#include "invariants/invariants.h"
 #include "pacemaker/client.h"
 
 enum { TOOL_MS = 100, TOOL_TIMEOUT_MS = 60000 };
@@ -81,6 +82,7 @@ static enum vouch_error_code testimony_publish(struct vouch_cluster *cluster,
 	daemons[sim_here()].attributes.testimony =
 		copy_of(text, strlen(text) + 1);
 	sim_detail(sim_here(), "publishes %s", text);
+	invariants_testimony_publish(daemons[sim_here()].attributes.testimony);
 	VOUCH_TRY(
 		attribute_publish("cluster.notes_tell done", deadline, error));
 	return shows_testimony(text)
@@ -101,6 +103,8 @@ static enum vouch_error_code disconnection_set(struct vouch_cluster *cluster,
 	daemons[sim_here()].attributes.disconnection =
 		copy_of(text, strlen(text) + 1);
 	daemons[sim_here()].has_news = 1;
+	invariants_disconnection_publish(
+		daemons[sim_here()].attributes.disconnection);
 	return client_commit("cluster.disconnection_set done");
 }
 
@@ -115,6 +119,7 @@ static enum vouch_error_code positions_set(struct vouch_cluster *cluster,
 	daemons[sim_here()].attributes.positions =
 		copy_of(text, strlen(text) + 1);
 	daemons[sim_here()].has_news = 1;
+	invariants_positions_publish(text);
 	return client_commit("cluster.positions_set done");
 }
 
@@ -129,6 +134,7 @@ static enum vouch_error_code journal_set(struct vouch_cluster *cluster,
 	daemons[sim_here()].attributes.journal =
 		copy_of(text, strlen(text) + 1);
 	daemons[sim_here()].has_news = 1;
+	invariants_journal_report(text);
 	return client_commit("cluster.journal_set done");
 }
 

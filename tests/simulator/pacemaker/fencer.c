@@ -4,6 +4,7 @@
  * and its result reaches the other fencers afterwards, or never.
  */
 #include "common/shape.h"
+#include "invariants/invariants.h"
 #include "pacemaker/daemons.h"
 
 enum {
@@ -112,6 +113,8 @@ static void device_act(int origin, intptr_t index)
 	it->target_boot = sim_nodes[it->target].boot;
 	it->result = cluster_faults.unfenceable & target ? FAILED : SUCCEEDED;
 	sim_timer(origin, 1 + sim_random(REPORT_MS), result_report, index);
+	if (it->result == SUCCEEDED)
+		invariants_fencing(it->target);
 	if (it->result == FAILED || !sim_nodes[it->target].is_on)
 		return;
 	sim_count("fenced nodes");
@@ -163,6 +166,7 @@ void fencer_confirm(int origin, int target)
 {
 	const int index = fencing_add(origin, target);
 
+	invariants_fencing(target);
 	fencings[index].is_manual = 1;
 	fencings[index].result = SUCCEEDED;
 	daemons[origin].ring->transition.is_outdated = 1;

@@ -2,6 +2,7 @@
 /* The entries that start, stop and promote a server. Each only makes a request
  * and waits, so the server goes on when the caller is killed. */
 #include "exceptions.h"
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 
 static void command_line_set(struct pg_run *run,
@@ -73,6 +74,7 @@ static enum vouch_error_code start(const struct vouch_config *config,
 	pg_launch(server);
 	command_line_set(&server->run, config, how);
 	pg_module_load(server, config, how);
+	invariants_start();
 	sim_file_write(server->node, SIM_PGDATA "/postmaster.opts",
 		       "postgres -c cluster_name=vouch:" SIM_RESOURCE ":\n");
 	session.run = server->run.id;
@@ -150,6 +152,7 @@ static enum vouch_error_code claim(const struct vouch_config *config,
 	(void)progress;
 	*lock = NULL;
 	budget_attempt_begin(server->node);
+	invariants_attempt_begin();
 	VOUCH_TRY(pg_report_check(server, error));
 	if (!pg_awaits_hot_standby(server)) {
 		VOUCH_TRY(pg_connect("engine.claim lock", NULL,
@@ -206,6 +209,7 @@ static enum vouch_error_code promote(const struct vouch_config *config,
 		sim_fail("P6-S3", "a server with missing files is promoted");
 	/* A manual request that is still pending now has a permit. */
 	server->run.is_manual = !server->run.incarnation[0];
+	invariants_promotion_request();
 	server->run.promote_at =
 		sim_now() + 5 + sim_random(100) + server->faults.promotion_ms;
 	pg_changed();

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The entries that query any member, and their substitute for a standby that
  * rejects queries. */
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 #include "common/privilege.h"
 #include "common/program.h"
@@ -136,6 +137,7 @@ static enum vouch_error_code probe(const struct vouch_config *config,
 					"%s is switching to a new timeline",
 					member->name);
 	probe_fill(server, server->data.replayed, it);
+	invariants_primary_see(server->node);
 	row = pg_epoch_shown(server);
 	if (server->node != sim_here() && server->run.published &&
 	    it->in_recovery == VOUCH_YES && row &&

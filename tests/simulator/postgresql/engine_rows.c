@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The entries that read and write the rows of the schema vouch. */
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 
 struct pg_contract pg_contract_of(const struct vouch_terms *terms)
@@ -382,7 +383,10 @@ static enum vouch_error_code admit(const struct vouch_config *config,
 	newest = pg_row_find(session.server->data.written, PG_ADMISSIONS,
 			     row.node);
 	if (!newest || strcmp(newest->incarnation, row.incarnation) != 0) {
+		const struct pg_record *barrier = session.server->data.flushed;
+
 		VOUCH_TRY(barrier_await(&session, stream, error));
+		invariants_admission(row.node, barrier);
 		pg_row_add(pg_write_commit(session.server), row);
 		VOUCH_TRY(pg_commit_await(
 			&session, session.server->data.written, 0, error));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Clients read each commit as soon as a primary or a former primary shows it.
  */
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 
 /* A former primary becomes an ordinary standby when it follows a successor. */
@@ -39,6 +40,8 @@ void pg_clients_read(struct pg_server *server)
 	     it = it->previous)
 		if (it->commit)
 			sim_oracle_read(server->node, it->commit);
+	if (last && last->end > run->read_end && pg_has_module(run))
+		invariants_read(server->node, last);
 	if (last)
 		run->read_end = MAX(run->read_end, last->end);
 }

@@ -5,6 +5,7 @@
  * between any two steps. An idle server has no timer.
  */
 #include "postgresql/server.h"
+#include "invariants/invariants.h"
 
 #include <sys/param.h>
 
@@ -75,6 +76,7 @@ static void production_begin(struct pg_server *server, struct pg_record *first)
 		  "PostgreSQL accepts writes on timeline %u at %X/%X",
 		  first->timeline->number, VOUCH_LSN(first->lsn));
 	sim_oracle_promoted(server->node);
+	invariants_promotion(server->node);
 }
 
 void pg_launch_writable(struct pg_server *server)

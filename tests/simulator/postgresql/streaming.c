@@ -2,6 +2,7 @@
 /* Streaming replication. A primary knows no members: it counts connections
  * under the names that it lists, and compares the numbers that they report. So
  * a diverged standby with a listed name acknowledges commits that it lacks. */
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 
 /* The values that vouch pins. */
@@ -159,6 +160,7 @@ static int connect_step(struct pg_server *server)
 	upstream->run.senders[server->node] = stream;
 	stream.peer = upstream->node;
 	run->receiver = stream;
+	invariants_connection(server->node);
 	run->received = MAX(run->received, stream.reported);
 	sim_detail(server->node, "PostgreSQL streams from %s",
 		   sim_nodes[stream.peer].name);

@@ -3,6 +3,7 @@
 #include "call/call.h"
 #include "commands/administration.h"
 #include "exceptions.h"
+#include "invariants/invariants.h"
 #include "pacemaker/daemons.h"
 #include "schedule.h"
 #include "storage/journal.h"
@@ -27,6 +28,7 @@ static int file_damage(struct sim_target target)
 		return 0;
 	sim_trace(target.node, "%s is %s", path,
 		  target.value < 500 ? "deleted" : "overwritten");
+	invariants_file_damage(target.node);
 	lacks_proof |= vouch__is_one_of(path, VOUCH_LIST(STATE "/incarnation",
 							 STATE "/mark",
 							 STATE "/noted"));
@@ -55,6 +57,7 @@ static int other_file_damage(struct sim_target target)
 			continue;
 		sim_trace(target.node, "%s is overwritten", path);
 		budget_interrupt(target.node);
+		invariants_file_damage(target.node);
 		lacks_proof |= vouch__is_one_of(
 			path, VOUCH_LIST(STATE "/text-order", STATE "/seen"));
 		sim_file_write(target.node, path, GARBAGE);
@@ -73,6 +76,7 @@ static int joined_damage(struct sim_target target)
 /* No manual step repairs a journal, so only scripts have this event. */
 static int journal_damage(struct sim_target target)
 {
+	invariants_file_damage(target.node);
 	sim_file_write(target.node, STATE "/journal",
 		       GARBAGE "\n" GARBAGE "\n");
 	return 1;
@@ -99,6 +103,7 @@ static int garbage_remove(int node, const char *path)
 	if (!text || strcmp(text, GARBAGE) != 0)
 		return 0;
 	sim_trace(node, "the administrator removes %s", path);
+	invariants_file_damage(node);
 	sim_file_remove(node, path);
 	return 1;
 }
