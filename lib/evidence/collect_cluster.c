@@ -312,20 +312,22 @@ static int is_said_to_run(const struct vouch_operations *operations)
 void vouch__collect_down(struct vouch_collection *collection,
 			 const struct vouch_notes_told *published)
 {
+	struct vouch_evidence *evidence = collection->evidence;
 	struct vouch_down down;
 
 	VOUCH_EACH (attribute, published->by, published->count) {
 		struct vouch_operations *operations;
+		uint8_t node;
 
 		vouch__down_parse(attribute->text, &down);
 		if (down.condition != VOUCH_PRESENT ||
 		    !vouch__config_member(collection->config, attribute->node))
 			continue;
-		operations =
-			&collection->evidence
-				 ->nodes[vouch__collection_node(
-					 collection->evidence, attribute->node)]
-				 .operations;
+		node = vouch__collection_node(evidence, attribute->node);
+		operations = &evidence->nodes[node].operations;
+		if (strstr(down.fix, "vouch rejoin") ||
+		    strcmp(down.why, VOUCH_DOWN_OTHER_HISTORY) == 0)
+			evidence->witnesses.nodes[node].needs_rejoin = VOUCH_YES;
 		if (is_said_to_run(operations)) {
 			operations->last = VOUCH_OP_MONITOR;
 			operations->last_result = VOUCH_RESULT_NOT_RUNNING;

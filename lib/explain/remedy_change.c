@@ -322,6 +322,10 @@ static void node_join(struct vouch_evidence *evidence, struct vouch_node *node)
 {
 	if (!vouch__managed(evidence))
 		return;
+	/* A node that starts has not seen a primary yet. */
+	if (node->online == VOUCH_NO)
+		evidence->witnesses.nodes[node - evidence->nodes].uninterrupted =
+			VOUCH_NO;
 	node->online = VOUCH_YES;
 	node->unclean = VOUCH_NO;
 	node->ever_seen = VOUCH_YES;
@@ -462,6 +466,8 @@ static void node_lose(struct vouch_evidence *evidence, struct vouch_node *node)
 	memset(&node->probe, 0, sizeof(node->probe));
 	if (!vouch__managed(evidence))
 		return;
+	evidence->witnesses.nodes[node - evidence->nodes].uninterrupted =
+		VOUCH_UNKNOWN;
 	node->online = VOUCH_NO;
 	node->unclean = VOUCH_YES;
 	member_remove(&evidence->before, node->cluster_id);

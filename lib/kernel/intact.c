@@ -244,7 +244,7 @@ static int candidate_has(const struct vouch_evidence *evidence, uint64_t epoch,
 }
 
 /* Rule 550 compares the candidate with each running server. A member that has
- * lost its records has used up a part of the budget. */
+ * lost its records or its data has used up a part of the budget. */
 /*@
   requires \valid_read(evidence) && Form(evidence);
   requires node < evidence->node_count;
@@ -262,6 +262,7 @@ static int is_accounted_for(const struct vouch_evidence *evidence, uint8_t node)
 		return 1;
 	return of->online == VOUCH_YES &&
 	       (evidence->witnesses.nodes[node].journal == VOUCH_NO ||
+		evidence->witnesses.nodes[node].needs_rejoin == VOUCH_YES ||
 		(has_stop_record(of) && vouch__is_said_stopped(of) &&
 		 of->stopped.timeline <= evidence->nodes[self].probe.timeline &&
 		 candidate_has(evidence, of->stopped.epoch,
@@ -339,8 +340,8 @@ static int may_be_falsely_void(const struct vouch_evidence *evidence,
 		const struct vouch_grant *grant = &evidence->grants[i];
 
 		if (grant->outcome == VOUCH_GRANT_VOID && grant->epoch > epoch &&
-		    evidence->witnesses.nodes[grant->holder].uninterrupted ==
-			    VOUCH_NO)
+		    evidence->nodes[grant->holder].online != VOUCH_NO &&
+		    !is_uninterrupted(evidence, grant->holder))
 			return 1;
 	}
 	return 0;
@@ -371,8 +372,7 @@ static struct verification of_all(const struct vouch_evidence *evidence)
 	  loop invariant all.of_wal != 0 ==>
 	    \forall integer j; 0 <= j < i ==> Accounted(evidence, j);
 	  loop invariant all.of_journal != 0 ==> \forall integer j; 0 <= j < i ==>
-	    evidence->nodes[j].online == VOUCH_YES &&
-	    evidence->witnesses.nodes[j].journal != VOUCH_UNKNOWN;
+	    Publishes(evidence, j);
 	  loop invariant is_restart != 0 ==>
 	    \forall integer j; 0 <= j < i ==> Interrupted(evidence, j);
 	  loop assigns i, all, is_restart;
@@ -382,7 +382,8 @@ static struct verification of_all(const struct vouch_evidence *evidence)
 		if (all.of_wal && !is_accounted_for(evidence, i))
 			all.of_wal = 0;
 		if (evidence->nodes[i].online != VOUCH_YES ||
-		    evidence->witnesses.nodes[i].journal == VOUCH_UNKNOWN)
+		    (evidence->witnesses.nodes[i].journal == VOUCH_UNKNOWN &&
+		     evidence->witnesses.nodes[i].needs_rejoin != VOUCH_YES))
 			all.of_journal = 0;
 		if (!is_interrupted(evidence, i))
 			is_restart = 0;

@@ -109,6 +109,14 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][2] = {"journal": "no", "uninterrupted": "no"}
 
 
+@case("primary-beside-a-member-of-an-old-history", "permit", all_returned, 0)
+def _(d: Evidence) -> None:
+    """n3 has no WAL of this history."""
+    del d["nodes"][2]["probe"]
+    d["nodes"][2]["operations"].update(last="monitor", last_result="not-running")
+    d["witnesses"]["nodes"][2]["needs_rejoin"] = "yes"
+
+
 @case("claimant-declares-void", "veto 700", returned, 1)
 def _(d: Evidence) -> None:
     """n2 may have been reverted to the moment of its claim. Only n3 would have the commits of that epoch."""

@@ -105,6 +105,7 @@
     (Answers(&n->probe) && n->probe.log_exhausted == VOUCH_YES) ||
     (n->online == VOUCH_YES &&
      (e->witnesses.nodes[i].journal == VOUCH_NO ||
+      e->witnesses.nodes[i].needs_rejoin == VOUCH_YES ||
       (ByStopRecord(n) && SaysStopped(n) &&
        n->stopped.timeline <= Candidate(e)->timeline &&
        CandidateHas(e, n->stopped.epoch, n->stopped.end_lsn))));
@@ -112,10 +113,13 @@
   predicate AllAccounted{L}(struct vouch_evidence *e) =
     \forall integer i; 0 <= i < e->node_count ==> Accounted(e, i);
 
+  predicate Publishes{L}(struct vouch_evidence *e, integer i) =
+    e->nodes[i].online == VOUCH_YES &&
+    (e->witnesses.nodes[i].journal != VOUCH_UNKNOWN ||
+     e->witnesses.nodes[i].needs_rejoin == VOUCH_YES);
+
   predicate AllPublish{L}(struct vouch_evidence *e) =
-    \forall integer i; 0 <= i < e->node_count ==>
-      e->nodes[i].online == VOUCH_YES &&
-      e->witnesses.nodes[i].journal != VOUCH_UNKNOWN;
+    \forall integer i; 0 <= i < e->node_count ==> Publishes(e, i);
 
   predicate Interrupted{L}(struct vouch_evidence *e, integer i) =
     e->witnesses.nodes[i].uninterrupted == VOUCH_NO ||
@@ -141,7 +145,8 @@
 
   predicate DoubtfulVoid{L}(struct vouch_evidence *e, integer g, integer epoch) =
     e->grants[g].outcome == VOUCH_GRANT_VOID && epoch < e->grants[g].epoch &&
-    e->witnesses.nodes[e->grants[g].holder].uninterrupted == VOUCH_NO;
+    e->nodes[e->grants[g].holder].online != VOUCH_NO &&
+    !Uninterrupted(e, e->grants[g].holder);
 
   predicate VoidsAreVerified{L}(struct vouch_evidence *e, integer epoch) =
     \forall integer g; 0 <= g < e->grant_count ==> !DoubtfulVoid(e, g, epoch);

@@ -21,6 +21,8 @@ struct vouch_node_witness {
 	 * node acknowledged earlier. Zero: its own claim has proven that it had
 	 * every commit, or it runs release 0.4.0. */
 	uint64_t primary_epoch, primary_lsn;
+	/* Its agent keeps the server down until the data directory is replaced. */
+	enum vouch_answer needs_rejoin;
 	/* The newest grant in its journal that took place; 0: none. */
 	uint64_t epoch;
 	uint8_t holder;

@@ -570,7 +570,7 @@ static int may_hide_wal(evidence_t *e, uint8_t node)
 		return 0;
 	if (!yes(n->online))
 		return 1;
-	if (e->witnesses.nodes[node].journal == VOUCH_NO)
+	if (e->witnesses.nodes[node].journal == VOUCH_NO || yes(e->witnesses.nodes[node].needs_rejoin))
 		return 0;
 	return n->probe.condition != VOUCH_ABSENT || n->stopped.condition != VOUCH_PRESENT || !is_stopped(n) ||
 	       n->stopped.timeline > candidate_of(e)->timeline ||
@@ -1211,9 +1211,10 @@ static int has_whole_journal(evidence_t *e, uint8_t node)
 
 	for (const struct vouch_grant *g = e->grants; last && g < e->grants + e->grant_count; g++)
 		doubts += g->epoch > last->epoch && g->outcome == VOUCH_GRANT_VOID &&
-			  e->witnesses.nodes[g->holder].uninterrupted == VOUCH_NO;
+			  e->nodes[g->holder].online != VOUCH_NO && !is_running_since_verified(e, g->holder);
 	for (uint8_t i = 0; i < e->node_count; i++)
-		published += yes(e->nodes[i].online) && e->witnesses.nodes[i].journal != VOUCH_UNKNOWN;
+		published += yes(e->nodes[i].online) &&
+			     (e->witnesses.nodes[i].journal != VOUCH_UNKNOWN || yes(e->witnesses.nodes[i].needs_rejoin));
 	return yes(e->witnesses.nodes[node].journal) && !has_old_journal(&e->nodes[node]) && !forgets_former(e, node) &&
 	       (published == e->node_count || covers_no_rollback(e) ||
 		(last && !doubts && (is_running_since_verified(e, node) || is_running_since_verified(e, last->holder))));
