@@ -212,14 +212,15 @@ static enum vouch_error_code collect_beside(const char *node, const char *text,
 static void only_a_release_before_0_4_0_is_refused(void **state)
 {
 	static const char *const older[] = {
-		"{\"nodes\":{}}",
+		"{\"nodes\":{\"n1\":{\"incarnation\":\"i\",\"timeline\":1,\"lsn\":9}}}",
 		"{\"nodes\":{},\"granted\":{\"generation\":1,\"grants\":[]}}",
 		"{\"granted\":{\"generation\":1,\"grants\":[],\"amends\":1}}",
 	};
-	/* It has just booted, cannot open its journal, has no records yet, or
-	 * has a damaged attribute. */
+	/* It has just booted, has withdrawn its stop, cannot open its journal,
+	 * has no records yet, or has a damaged attribute. */
 	static const char *const supported[] = {
 		"",
+		"{\"nodes\":{}}",
 		"{\"nodes\":{},\"granted\":{}}",
 		"{\"granted\":{\"generation\":0,\"grants\":[],\"admits\":1}}",
 		"{\"nodes\":{},\"granted\":{\"gener",

@@ -140,8 +140,7 @@ static enum vouch_error_code notes_once(struct vouch_cluster *cluster,
 	(void)snprintf(told->by[0].node, VOUCH_NAME_SIZE, "%s",
 		       trial.config.members[0].name);
 	(void)snprintf(told->by[0].text, VOUCH_NOTES_SIZE,
-		       "{\"nodes\":{},\"granted\":{},"
-		       "\"stopped\":{\"incarnation\":\"i\","
+		       "{\"nodes\":{},\"stopped\":{\"incarnation\":\"i\","
 		       "\"epoch\":1,\"timeline\":1,\"lsn\":9}}");
 	return VOUCH_OK;
 }

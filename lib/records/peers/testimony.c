@@ -236,16 +236,18 @@ uint64_t vouch__testified_epoch(struct vouch_context *context,
 	return VOUCH_LAST_EPOCH(granted, AT_ALL);
 }
 
-/* Every release from 0.4.0 on writes "granted", and the mark "admits" unless
- * the testimony is empty. A member without an attribute shows nothing. */
+/* From 0.4.0 on, a testimony that is not empty has the mark "admits". Only the
+ * first release publishes positions without a testimony. */
 static int is_unsupported(const struct vouch_notes_told *told, const char *node)
 {
 	VOUCH_OWNED_JSON(json) = NULL;
 	struct json_object *granted =
 		vouch__json_find(vouch__published_by(told, node), "granted", &json);
+	struct json_object *nodes = json_object_object_get(json, "nodes");
 
 	if (!granted)
-		return json_object_object_get_ex(json, "nodes", NULL);
+		return json_object_is_type(nodes, json_type_object) &&
+		       json_object_object_length(nodes) > 0;
 	return json_object_object_get_ex(granted, "grants", NULL) &&
 	       !json_object_object_get_ex(granted, "admits", NULL);
 }
