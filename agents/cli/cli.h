@@ -50,7 +50,7 @@ struct cli {
 	const char *name;	 /* --name */
 	const char *pgdata;	 /* --pgdata */
 	const char *password_file;
-	const char *word_file; /* --token-file */
+	const char *token_file;
 	const char *this_site;
 	const char *address, *reader_address, *print;
 	const char *driver, *socket_timeout;

@@ -27,18 +27,15 @@ static enum cli_status run(struct cli *cli, command_function *command,
 
 enum cli_status cmd_new_history(struct cli *cli, int argc, char **argv)
 {
-	const char *command = NULL; /* begin-anew does whichever fits */
-
 	(void)argv;
 	if (argc != 0)
 		return cli_misuse("vouch: this command takes no argument. Run "
 				  "it on the node "
 				  "whose data you want to keep\n");
-	if (strcmp(cli->command, "accept-loss") == 0)
-		command = "vouch accept-loss";
-	else if (strcmp(cli->command, "bootstrap") == 0)
-		command = "vouch bootstrap";
-	return run(cli, vouch__new_history_begin, command);
+	return run(cli, vouch__new_history_begin,
+		   strcmp(cli->command, "bootstrap") == 0
+			   ? "vouch bootstrap"
+			   : "vouch accept-loss");
 }
 
 enum cli_status cmd_upgrade_postgresql(struct cli *cli, int argc, char **argv)

@@ -697,19 +697,18 @@ const struct cli_command cli_commands[] = {
 		.help = "repeat a recorded decision, and compare the verdicts",
 		.more = "The command decides again from the evidence (the "
 			"collected facts) in the journal. The wording may "
-			"differ between releases of vouch. If a later release "
-			"has corrected a rule, the command names that "
-			"correction. It then fails only if a permit has become "
-			"a veto, or a veto a permit.\n\n"
+			"differ between releases of vouch. If another rule set "
+			"made the decision, the command prints the stored "
+			"verdict with a note. Releases up to 0.4.0 have rule "
+			"set 1.\n\n"
 			"With --output-as=json, the command prints the "
 			"decision record instead. You can save that record, "
 			"and replay it later as FILE. The output of 'vouch "
 			"explain' and 'vouch decide' cannot be replayed, "
 			"because it contains no evidence.",
 		.example = "vouch replay 7f3a0c5d11e2b496",
-		.yes = "the decision is the same",
-		.no = "the decision was corrected, or the verdict differs for "
-		      "an unknown reason",
+		.yes = "the decision is the same, or is of another rule set",
+		.no = "the verdict differs",
 		.only_looks = 1,
 	},
 	{
@@ -828,12 +827,6 @@ const struct cli_command cli_commands[] = {
 			"changes nothing, and always prints JSON.",
 		.example = "vouch report",
 		.yes = "the report was printed",
-	},
-	/* The spelling of earlier releases, which takes either case. */
-	{
-		.name = "begin-anew",
-		.run = cmd_new_history,
-		.replaced_by = "accept-loss",
 	},
 	{ .name = NULL },
 };
@@ -1032,14 +1025,7 @@ const struct cli_option cli_table[] = {
 		.help = "read the join token from FILE (default: prompt for "
 			"it)",
 		.more = "Use - for standard input.",
-		TEXT(word_file),
-	},
-	/* The spelling of earlier releases. */
-	{
-		.name = "word-file",
-		.value = "FILE",
-		.commands = "join",
-		TEXT(word_file),
+		TEXT(token_file),
 	},
 	{
 		.name = "without-fencing",
@@ -1431,11 +1417,8 @@ const struct cli_command *cli_command_find(const char *name)
 
 const struct cli_option *cli_option_find(const char *name, const char *command)
 {
-	const struct cli_command *row = cli_command_find(command);
 	const struct cli_option *option;
 
-	if (row && row->replaced_by)
-		command = row->replaced_by;
 	for (option = cli_table; option->name; option++) {
 		if (strcmp(option->name, name) == 0 &&
 		    has_command(option->commands, command))

@@ -25,8 +25,6 @@ struct cli_command {
 	const char *yes; /* the meaning of exit code 0 */
 	const char *no;	 /* ... and 1; NULL: it never ends so */
 	int only_looks;	 /* it changes nothing, so an error leaves nothing */
-	/* An old spelling has the options and the help of this command. */
-	const char *replaced_by;
 };
 
 struct cli_option;
@@ -47,7 +45,7 @@ struct cli_option {
 	 * vouch-promote puts the row into that program's man page. Where an
 	 * option has several rows, a command's is the first that has it. */
 	const char *commands;
-	const char *help; /* one line; NULL: an old spelling, not listed */
+	const char *help; /* one line */
 	const char *more; /* further sentences; NULL: that is all */
 	cli_take *take;
 	size_t field;

@@ -90,8 +90,6 @@ static void commands_write(FILE *out)
 	for (command = cli_commands; command->name; command++) {
 		char head[128];
 
-		if (!command->group)
-			continue;
 		if (strcmp(command->group, group) != 0)
 			(void)fprintf(out, "\n%s:\n", command->group);
 		group = command->group;
@@ -143,8 +141,7 @@ void cli_help_command(const struct cli_command *command, FILE *out)
 	text_write(command->more, out);
 	(void)fputs("\nOptions:\n\n", out);
 	for (option = cli_table; option->name; option++) {
-		if (option->help &&
-		    cli_option_find(option->name, command->name) == option)
+		if (cli_option_find(option->name, command->name) == option)
 			option_write(option,
 				     strcmp(option->commands, "every") != 0,
 				     out);

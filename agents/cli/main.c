@@ -11,7 +11,7 @@ static int runs_tools(const char *command)
 	return vouch__is_one_of(command,
 				VOUCH_LIST("setup", "join", "rejoin", "leave",
 					   "upgrade-postgresql", "accept-loss",
-					   "bootstrap", "begin-anew"));
+					   "bootstrap"));
 }
 
 /* The locks of a killed command are free before its programs have exited. */

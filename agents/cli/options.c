@@ -185,8 +185,6 @@ static void help_print(int argc, char **argv, const struct readable *readable)
 		;
 	if (optind < argc)
 		command = cli_command_find(argv[optind]);
-	if (command && command->replaced_by)
-		command = cli_command_find(command->replaced_by);
 	if (command)
 		cli_help_command(command, stdout);
 	else

@@ -6,6 +6,7 @@
 #include "evidence/evidence_json.h"
 #include "explain/phrase.h"
 #include "explain/remedy.h"
+#include "explain/rule_set.h"
 #include "explain/story.h"
 #include "kernel/decide.h"
 #include "kernel/rules.h"
@@ -181,6 +182,7 @@ verdict_encode(const struct vouch_proof *proof,
 	int ok = json != NULL;
 
 	put(json, "format", json_object_new_int(VERDICT_FORMAT), &ok);
+	put(json, "rule_set", json_object_new_int(VOUCH_RULE_SET), &ok);
 	put_text(json, "decision", verdict->permitted == 1 ? "permit" : "veto",
 		 &ok);
 	if (readable) {

@@ -13,9 +13,9 @@ TABLE = pathlib.Path(__file__).resolve().parents[2] / "agents/cli/command_table.
 
 
 def commands() -> list[str]:
-    """The commands that have a function. The other rows are options, or the spellings of earlier releases."""
+    """The commands that have a function. The other rows are options."""
     rows = re.findall(r'\.name = "([a-z-]+)",(.*?)\n\t},', TABLE.read_text(encoding="utf-8"), re.S)
-    return [name for name, row in rows if ".run = " in row and ".replaced_by" not in row]
+    return [name for name, row in rows if ".run = " in row]
 
 
 def append(line: str) -> None:

@@ -13,7 +13,7 @@ from data_loss import lose_primary  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from signing import sign  # noqa: E402
 
-COMMAND, OTHER, OLD = ("vouch %s --reason=test" % name for name in ("accept-loss", "bootstrap", "begin-anew"))
+COMMAND, OTHER = ("vouch %s --reason=test" % name for name in ("accept-loss", "bootstrap"))
 BEGIN = manual.command("data-loss.md", "Promote a standby with data loss", "vouch accept-loss --reason")
 CONTENT = "cd /var/lib/postgresql/vouch && find base global pg_wal -type f | sort | xargs cksum | cksum"
 # Holds the PostgreSQL that vouch rejoin runs, for longer than lies between two monitors.
@@ -46,10 +46,10 @@ def bootstrap_is_refused(report, it):
     report.check("anew: that refusal changed nothing", state() == before, (before, state()))
 
 
-def old_spelling_is_interrupted(report, it):
-    killed(it, "n2", OLD, "n1", STEPS["after its claim"])
+def command_is_interrupted(report, it):
+    killed(it, "n2", COMMAND, "n1", STEPS["after its claim"])
     said = it.on("n2", "vouch", "status").stdout
-    report.check("anew: after an interrupted begin-anew, the status names accept-loss",
+    report.check("anew: after an interruption, the status names accept-loss",
                  "vouch accept-loss" in said and "begin-anew" not in said, said)
     refused(report, "anew: bootstrap does not resume it", sign(it, "n2", OTHER, "n1"), "To resume, run on n2: vouch accept-loss")
 
@@ -63,7 +63,7 @@ def last_copy(report):
         refused(report, "anew: --yes is no signature", it.on("n2", *COMMAND.split(), "--yes", check=False), "terminal", 2)
         refused(report, "anew: nor is another name", sign(it, "n2", COMMAND + " --yes", "n3"), "not accepted")
         bootstrap_is_refused(report, it)
-        old_spelling_is_interrupted(report, it)
+        command_is_interrupted(report, it)
         succeeded(report, "anew: accept-loss resumes it", sign(it, "n2", BEGIN, "n1"))
         replays(report, it, "n2", "accepted-loss", 756)
         it.sql("n2", "insert into dear values (4)")

@@ -70,7 +70,7 @@ def test_commands_run(report, tmp_path, monkeypatch):
     others = [(line.split()[0], line.partition("vouch ")[2].split()[0]) for line in done.stdout.splitlines() if not line.startswith("ok ")]
     report.check("a refusal, a dry run and a skip do not pass",
                  (done.returncode, sorted(others)) == (1, [("not", "leave"), ("not", "rejoin"), ("skip", "site")]), done)
-    functions = commands_run.TABLE.read_text().count(".run = ") - commands_run.TABLE.read_text().count(".replaced_by = ")
+    functions = commands_run.TABLE.read_text().count(".run = ")
     report.check("every command of the table is found", len(commands_run.commands()) == functions > 30, functions)
 
 

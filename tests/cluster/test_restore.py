@@ -21,7 +21,7 @@ from leaving import SHELL  # noqa: E402
 from signing import sign  # noqa: E402
 
 STOP, BEGIN = manual.commands("restore-from-backup.md", "Restore the cluster")
-COMMAND, OTHER, OLD = ("vouch %s --reason=test" % name for name in ("bootstrap", "accept-loss", "begin-anew"))
+COMMAND, OTHER = ("vouch %s --reason=test" % name for name in ("bootstrap", "accept-loss"))
 TIMELINE = "select timeline from pg_vouch.epoch order by epoch desc limit 1"
 
 
@@ -57,9 +57,8 @@ def accept_loss_is_refused(report, it):
     refused(report, "restore: accept-loss refuses a backup, and names bootstrap", sign(it, "n1", OTHER, "n2"),
             "run on n1: vouch bootstrap")
     report.check("restore: that refusal changed nothing", state() == before, (before, state()))
-    plans = [it.on("n1", *command.split(), "--dry-run", check=False) for command in (COMMAND, OLD)]
-    report.check("restore: begin-anew has the same plan as bootstrap", all(
-        one.returncode == 0 and "The data on n2 is DISCARDED" in one.stdout for one in plans), plans)
+    plan = it.on("n1", *COMMAND.split(), "--dry-run", check=False)
+    report.check("restore: the plan names what is discarded", plan.returncode == 0 and "The data on n2 is DISCARDED" in plan.stdout, plan)
 
 
 def restore(report):
@@ -113,15 +112,13 @@ def kills(report):
     with lab("anewk") as it:
         await_counted(it, "n1", ["n2", "n3"])
         back_up(it)
-        for number, (step, where) in enumerate(anew.STEPS.items()):
-            # Each spelling resumes what the other has begun.
-            first, second = (COMMAND, OLD) if number % 2 else (OLD, COMMAND)
+        for step, where in anew.STEPS.items():
             it.sql("n1", "insert into dear values (2)")
             anew.disable(it)
             put_back(it)
-            anew.killed(it, "n1", first, "n1", where)
+            anew.killed(it, "n1", COMMAND, "n1", where)
             writer = it.promoted()
-            done = sign(it, "n1", second, "n1")
+            done = sign(it, "n1", COMMAND, "n1")
             if not report.check("kills: %s: nobody writes, and typed again all have the backup" % step,
                                 writer is None and done.returncode == 0 and all_have(it, "1"), done.stdout):
                 return

@@ -118,33 +118,11 @@ static void each_row_names_commands(void **state)
 	}
 }
 
-static void both_spellings_name_the_token_file(void **state)
-{
-	static const char *const names[] = { "token-file", "word-file" };
-
-	(void)state;
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		char program[] = "vouch", command[] = "join", option[32];
-		char *arguments[] = { program, command, option, NULL };
-		struct cli cli = { .program = "vouch" };
-		int first, done;
-
-		(void)snprintf(option, sizeof(option), "--%s=/x", names[i]);
-		optind = 0;
-		assert_int_equal(cli_options(&cli, 3, arguments, &first, &done),
-				 CLI_DONE);
-		assert_true(cli_options_fit(&cli, "join"));
-		assert_string_equal(cli.word_file, "/x");
-		assert_false(is_taken("status", option));
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_pair_is_taken_as_before),
 		cmocka_unit_test(each_row_names_commands),
-		cmocka_unit_test(both_spellings_name_the_token_file),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -28,19 +28,13 @@
 static const char then[] = VETO("360", "it is lost", HOLDS("100") "," SILENT);
 static char printed[1 << 20];
 
-static enum decision_match compared(const char *journalled, const char *now)
-{
-	FILE *out = fmemopen(printed, sizeof(printed), "w");
-	const enum decision_match match =
-		decision_compare(journalled, now, out);
-
-	assert_int_equal(fclose(out), 0);
-	return match;
-}
-
 static int decision_is_same(const char *journalled, const char *now)
 {
-	return compared(journalled, now) == DECISION_SAME;
+	FILE *out = fmemopen(printed, sizeof(printed), "w");
+	const int is_same = decision_compare(journalled, now, out);
+
+	assert_int_equal(fclose(out), 0);
+	return is_same;
 }
 
 static void wording_makes_no_other_decision(void **state)
@@ -52,20 +46,6 @@ static void wording_makes_no_other_decision(void **state)
 		VETO("360", "its state is not known",
 		     HOLDS("100") "," FINDING("360", "unproven", "silent", "n1",
 					      "no answer", FACT("yes")))));
-	/* A rule that came later, and a fact that it checks now. */
-	assert_true(decision_is_same(
-		then, VETO("360", "it is lost",
-			   HOLDS("100") "," HOLDS("110") "," FINDING(
-				   "360", "unproven", "silent", "n1", "",
-				   FACT("yes") ",{\"fact\":\"new\"}"))));
-	/* One fact, seen before and after. */
-	assert_true(
-		decision_is_same(VETO("1", "",
-				      FINDING("1", "unproven", "a", "", "",
-					      FACT("yes") "," FACT("no"))),
-				 VETO("1", "else",
-				      FINDING("1", "unproven", "a", "", "",
-					      FACT("yes") "," FACT("no")))));
 }
 
 static void what_differs_is_reported(void **state)
@@ -76,6 +56,8 @@ static void what_differs_is_reported(void **state)
 		"[]",
 		"{\"decision\":\"permit\",\"epoch\":2}",
 		VETO("540", "it is lost", HOLDS("100") "," SILENT),
+		VETO("360", "it is lost",
+		     HOLDS("100") "," SILENT "," HOLDS("370")),
 		VETO("360", "it is lost",
 		     HOLDS("100") "," FINDING("360", "unproven", "unclean",
 					      "n1", "", FACT("yes"))),
@@ -101,80 +83,46 @@ static void what_differs_is_reported(void **state)
 				      "{\"decision\":\"permit\",\"epoch\":3}"));
 }
 
-/* Rule 420 was corrected for the reason LINEAGE_ROGUE. */
-#define ROGUE FINDING("420", "unproven", "LINEAGE_ROGUE", "n2", "", "")
-#define UNPROVEN(rule) FINDING(rule, "unproven", "x", "n2", "", "")
-#define PERMIT(epoch, findings)                                                \
-	"{\"decision\":\"permit\",\"candidate\":\"n2\",\"epoch\":" epoch       \
-	",\"findings\":[" findings "]}"
-#define NO_ROW FINDING("520", "not-open", "CONTRACT_NO_ROW", "n2", "", "")
-
-static void a_correction_excuses_nothing_else(void **state)
+static void only_a_verdict_has_a_rule_set(void **state)
 {
-	static const char veto[] = VETO(
-		"540", "", HOLDS("100") "," HOLDS("420") "," UNPROVEN("540"));
-	static const char permit[] =
-		PERMIT("2", HOLDS("100") "," HOLDS("420") "," HOLDS("520"));
-	static const struct pair {
-		const char *then, *now;
-		enum decision_match match;
-	} pairs[] = {
-		{ VETO("420", "", HOLDS("100") "," ROGUE), veto,
-		  DECISION_SAME },
-		{ VETO("420", "", ROGUE), permit, DECISION_CORRECTED },
-		{ PERMIT("2", NO_ROW), permit, DECISION_SAME },
-		{ PERMIT("3", NO_ROW), permit, DECISION_DIFFERS },
-		/* The decision or its rule contradicts the findings. */
-		{ VETO("540", "", NO_ROW), permit, DECISION_DIFFERS },
-		{ VETO("600", "", ROGUE), veto, DECISION_DIFFERS },
-		{ PERMIT("2", ROGUE), veto, DECISION_DIFFERS },
-		/* A rule before the corrected rule differs. */
-		{ VETO("100", "", UNPROVEN("100") "," ROGUE), veto,
-		  DECISION_DIFFERS },
-		{ VETO("110", "", UNPROVEN("110") "," ROGUE), veto,
-		  DECISION_DIFFERS },
-		{ VETO("420", "",
-		       FINDING("100", "holds", "x", "n2", "", "") "," ROGUE),
-		  veto, DECISION_DIFFERS },
-		/* The corrected rule has found the same. */
-		{ VETO("420", "", ROGUE "," HOLDS("540")),
-		  VETO("420", "", ROGUE "," UNPROVEN("540")),
-		  DECISION_DIFFERS },
-	};
+	char note[VOUCH_TEXT_SIZE];
 
 	(void)state;
-	VOUCH_EACH (pair, pairs, VOUCH_COUNT(pairs)) {
-		if (compared(pair->then, pair->now) != pair->match)
-			fail_msg("%s: %s", pair->then, printed);
-		assert_int_equal(strstr(printed, "has corrected") != NULL,
-				 pair->match != DECISION_DIFFERS);
-	}
+	assert_true(decision_is_of_other_set(then, note));
+	assert_non_null(strstr(note, "stored verdict of rule set 1."));
+	assert_true(decision_is_of_other_set(
+		"{\"rule_set\":99,\"findings\":[]}", note));
+	assert_non_null(strstr(note, "stored verdict of rule set 99."));
+	assert_false(decision_is_of_other_set("", note));
+	assert_false(decision_is_of_other_set("{}", note));
 }
 
+/* The evidence of every release is read, and so is its verdict. */
 static int has_failed_replay(const char *line)
 {
 	VOUCH_OWNED_JSON(record) = json_tokener_parse(line);
+	VOUCH_OWNED_TEXT(verdict) = NULL;
+	VOUCH_OWNED_TEXT(proof) = NULL;
 	const char *evidence = vouch__json_text(record, "evidence");
 	const char *journalled = vouch__json_text(record, "verdict");
-	const enum vouch_decision before =
-		strstr(journalled, "\"decision\":\"permit\"") ? VOUCH_PERMITTED
-							      : VOUCH_VETOED;
-	char *verdict;
-	const enum vouch_decision now =
-		vouch_decide(evidence, strlen(evidence), &verdict, NULL);
-	int has_failed;
+	struct vouch_error error = { 0 };
+	char note[VOUCH_TEXT_SIZE];
 
-	assert_non_null(verdict);
-	has_failed = compared(journalled, verdict) !=
-		     (now == before ? DECISION_SAME : DECISION_CORRECTED);
-	if (has_failed)
-		print_error("%s: %s", vouch__json_text(record, "case"),
-			    printed);
-	vouch_text_free(verdict);
-	return has_failed;
+	printed[0] = '\0';
+	if (vouch_decide(evidence, strlen(evidence), &verdict, &error) !=
+		    VOUCH_UNDECIDED &&
+	    !decision_is_of_other_set(verdict, note) &&
+	    vouch_explain(journalled, strlen(journalled), &proof, &error) ==
+		    VOUCH_OK &&
+	    (decision_is_of_other_set(journalled, note) ||
+	     decision_is_same(journalled, verdict)))
+		return 0;
+	print_error("%s: %s%s\n", vouch__json_text(record, "case"), error.text,
+		    printed);
+	return 1;
 }
 
-/* After a change of a rule, add a row to agents/cli/decision/corrections.h. */
+/* After a change of a rule, raise the number in lib/explain/rule_set.h. */
 static void the_decisions_of_each_release_replay(void **state)
 {
 	FILE *lines = popen("xz --decompress --stdout "
@@ -198,7 +146,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(wording_makes_no_other_decision),
 		cmocka_unit_test(what_differs_is_reported),
-		cmocka_unit_test(a_correction_excuses_nothing_else),
+		cmocka_unit_test(only_a_verdict_has_a_rule_set),
 		cmocka_unit_test(the_decisions_of_each_release_replay),
 	};
 

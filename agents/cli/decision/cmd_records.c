@@ -248,13 +248,11 @@ static enum cli_status compare(struct cli *cli, const char *evidence,
 {
 	struct vouch_error error = { 0 };
 	VOUCH_OWNED_TEXT(verdict) = NULL;
-	enum decision_match match;
 
 	if (vouch_decide(evidence, strlen(evidence), &verdict, &error) ==
 	    VOUCH_UNDECIDED)
 		return cli_fail(cli, &error);
-	match = decision_compare(expected, verdict, stdout);
-	return match == DECISION_SAME ? CLI_DONE : CLI_REFUSED;
+	return decision_compare(expected, verdict, stdout) ? CLI_DONE : CLI_REFUSED;
 }
 
 /* A file holds what 'vouch --output-as=json replay ID' printed: the journal's record
@@ -280,9 +278,23 @@ static enum cli_status record_of_file(struct cli *cli, const char *path,
 	return CLI_FAILED;
 }
 
+static enum cli_status stored_print(struct cli *cli, const char *verdict,
+				    const char *note)
+{
+	struct vouch_error error = { 0 };
+	VOUCH_OWNED_TEXT(proof) = NULL;
+
+	if (vouch_explain(verdict, strlen(verdict), &proof, &error) != VOUCH_OK)
+		return cli_fail(cli, &error);
+	(void)printf("%s\n\n%s", note, proof);
+	return CLI_DONE;
+}
+
 enum cli_status cmd_replay(struct cli *cli, int argc, char **argv)
 {
 	VOUCH_OWNED_JSON(record) = NULL;
+	char note[VOUCH_TEXT_SIZE];
+	const char *verdict;
 
 	if (argc != 1)
 		return cli_misuse("vouch: replay takes a request id or a "
@@ -291,9 +303,16 @@ enum cli_status cmd_replay(struct cli *cli, int argc, char **argv)
 		CLI_TRY(record_of_file(cli, argv[0], &record));
 	else
 		CLI_TRY(record_of_decision(cli, argv[0], &record));
-	if (!cli->json)
-		return compare(cli, vouch__json_text(record, "evidence"),
-			       vouch__json_text(record, "verdict"));
+	verdict = vouch__json_text(record, "verdict");
+	if (decision_is_of_other_set(verdict, note)) {
+		if (!cli->json)
+			return stored_print(cli, verdict, note);
+		if (vouch__json_put(record, "note",
+				    json_object_new_string(note)) != VOUCH_OK)
+			return CLI_FAILED;
+	} else if (!cli->json) {
+		return compare(cli, vouch__json_text(record, "evidence"), verdict);
+	}
 	(void)printf("%s\n", vouch__json_line_unescaped(record));
 	return CLI_DONE;
 }

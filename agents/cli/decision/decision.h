@@ -49,20 +49,16 @@ enum cli_status record_of_decision(struct cli *cli, const char *id,
 int decision_has_finding(struct json_object *verdict,
 			 struct json_object *finding, const char *const *keys);
 
-enum decision_match {
-	DECISION_DIFFERS = 0, /* no correction explains the difference */
-	DECISION_CORRECTED,   /* a permit has become a veto, or the reverse */
-	DECISION_SAME,
-};
+/* Returns true if another rule set made that verdict. `note` then says so. */
+int decision_is_of_other_set(const char *verdict, char note[VOUCH_TEXT_SIZE]);
 
 /*
- * Compares a journalled verdict with today's, and prints the result. An earlier
- * release may phrase a verdict differently, give other advice, and lack a later
- * rule. What must agree is the decision, the candidate, the epoch, the vetoing
- * rule, and what each rule found about which node from which facts (P6-D1). The
- * exceptions are in corrections.h. Unreadable text agrees with nothing.
+ * Compares a journalled verdict with today's, prints the result, and returns
+ * true if they agree. Another release of the same rule set may phrase a verdict
+ * differently, and give other advice. What must agree is the decision, the
+ * candidate, the epoch, the vetoing rule, and what each rule found about which
+ * node from which facts (P6-D1). Unreadable text agrees with nothing.
  */
-enum decision_match decision_compare(const char *then, const char *now,
-				     FILE *out);
+int decision_compare(const char *then, const char *now, FILE *out);
 
 #endif

@@ -317,6 +317,29 @@ static enum vouch_error_code claim_write(const struct cli *cli,
 	return VOUCH_OK;
 }
 
+/* Today's rules, reasons and evidence fields may not fit another rule set. So
+ * each word comes from the stored verdict, and from the attempt's records. */
+static enum vouch_error_code stored_write(const struct cli *cli,
+					  const char *verdict, const char *note,
+					  const char *time_utc,
+					  struct vouch_story *story,
+					  struct vouch_error *error)
+{
+	struct vouch_summary summary = { .count = 0 };
+
+	vouch__attempt_steps_add(&cli->call, story);
+	VOUCH_PRINT(summary.situation, "%s",
+		    story->permitted ? "permitted" : "refused");
+	vouch__summary_say(&summary, "rule set", "%s", note);
+	story->summary = vouch__summary_json(&summary);
+	if (cli->format == CLI_JSON)
+		return json_write(story, error);
+	if (cli->format != CLI_TEXT)
+		return decision_story_write(cli, story, error);
+	(void)puts(note);
+	return proof_write(verdict, story, time_utc, error);
+}
+
 /* The veto and its cause stay. No loss is offered once the outage is over. */
 static void advice_replace(const struct vouch_summary *advice,
 			   struct vouch_summary *summary)
@@ -339,13 +362,18 @@ int decision_tell(struct cli *cli, const char *verdict, const char *evidence,
 					  .utc = time_utc };
 	struct vouch_summary summary;
 	struct vouch_story *story;
-	char when[WHEN_SIZE];
+	char when[WHEN_SIZE], note[VOUCH_TEXT_SIZE];
+	const int is_stored = decision_is_of_other_set(verdict, note);
 	int has_promise;
-	enum vouch_error_code code =
-		story_of(cli, verdict, evidence, &story, &error);
+	enum vouch_error_code code = story_of(
+		cli, verdict, is_stored ? NULL : evidence, &story, &error);
 
-	if (code == VOUCH_OK &&
-	    vouch__json_text(story->verdict, "claim")[0] != '\0') {
+	if (code == VOUCH_OK && is_stored) {
+		code = stored_write(cli, verdict, note, time_utc, story,
+				    &error);
+		vouch__story_free(story);
+	} else if (code == VOUCH_OK &&
+		   vouch__json_text(story->verdict, "claim")[0] != '\0') {
 		code = claim_write(cli, verdict, story, time_utc, &error);
 		vouch__story_free(story);
 	} else if (code == VOUCH_OK) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* vouch accept-loss continues with the data that this node has, and vouch
  * bootstrap with a data directory that an operator put in place (P6-A3). Both
- * take the same steps. Their old spelling, begin-anew, takes either case. */
+ * take the same steps. */
 #include "commands/new_history/new_history.h"
 #include "commands/data_loss.h"
 #include "diagnosis/sites/site_view.h"
@@ -24,7 +24,7 @@ static enum vouch_error_code choice_check(struct new_history *it,
 		&it->branch.progress;
 	const char *right = vouch__new_history_progress_command(progress);
 
-	if (!chosen || strcmp(chosen, right) == 0)
+	if (strcmp(chosen, right) == 0)
 		return VOUCH_OK;
 	if (is_resumed)
 		return vouch__error_set(
@@ -380,8 +380,7 @@ static int is_done(struct new_history *it, const char *chosen)
 	    vouch__incarnation_goes_on(config, &it->directory) != VOUCH_YES)
 		return 0;
 	VOUCH_COPY(last->command, COMMAND);
-	if (chosen &&
-	    strcmp(chosen, vouch__new_history_progress_command(last)) != 0)
+	if (strcmp(chosen, vouch__new_history_progress_command(last)) != 0)
 		return 0;
 	members_ask(&it->context, vouch__branch_soon(), probes);
 	primary = members_primary(config, probes);

@@ -76,8 +76,8 @@ struct vouch_new_history_progress {
 	struct vouch_loss loss; /* the same, for people */
 };
 
-/* What `vouch accept-loss` and `vouch bootstrap` store as their command. An
- * earlier release resumes only a record with this name. */
+/* What `vouch accept-loss` and `vouch bootstrap` store as their command. It is
+ * no command any more, but every release has stored this name. */
 #define VOUCH_NEW_HISTORY_STORED_COMMAND "vouch begin-anew"
 
 /* Returns the command that resumes this attempt, for messages. */

@@ -91,7 +91,7 @@ static int has_way_out(struct world *world)
 		const uint8_t node = (uint8_t)((world->last_node + i) % NODES);
 		const uint8_t stopped = (uint8_t)((node + i / NODES) % NODES);
 
-		SHOW("n%d gets a backup, and runs vouch begin-anew%s", node + 1,
+		SHOW("n%d gets a backup, and runs vouch bootstrap%s", node + 1,
 		     stopped != node ? " while another node is off" : "");
 		world->cib.is.is_enabled = 0;
 		world->cib.is.place = world->last.place;
