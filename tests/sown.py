@@ -263,7 +263,7 @@ VARIED: dict[str, list[Change]] = {
     "a manually promoted node rejoins": [("policy.c", "epoch == 0 || ", ""), ("policy.c", "if (!is_granted)", "if (0)")],
 }
 
-# What the explorer of two sites must find, with its options. The rules of 41c62962 are part of that explorer.
+# What the explorer of two sites must find, with its options.
 OF_SITES = {
     "a site that follows never took over": ["--truth", "--bug=follows-means-never-led"],
     "branches are ordered by number": ["--truth", "--bug=branches-ordered-by-number"],

@@ -56,7 +56,7 @@ static int sockets_count(void)
 		       : 0;
 }
 
-/* A socket unit of an earlier release passes a single connection. */
+/* A socket unit with Accept=yes passes a single connection. */
 static enum cli_status http_answer(struct cli *cli)
 {
 	const int count = sockets_count();

@@ -63,18 +63,14 @@ static int begins_clause(const char *text, const char *at)
 }
 
 /* Returns the length of "run: ", "run on n2: ", "run in database app: " and the
- * like, or 0. A node of an earlier release writes "type" for "run". */
+ * like, or 0. */
 static size_t asking_length(const char *text, const char *at)
 {
 	const char *verb_end, *colon;
 
-	if (strncasecmp(at, "run", 3) == 0 && begins_clause(text, at))
-		verb_end = at + 3;
-	else if (strncasecmp(at, "type", 4) == 0 &&
-		 (at == text || at[-1] == ' '))
-		verb_end = at + 4;
-	else
+	if (strncasecmp(at, "run", 3) != 0 || !begins_clause(text, at))
 		return 0;
+	verb_end = at + 3;
 	colon = strstr(verb_end, ": ");
 	if (!colon || memmem(verb_end, (size_t)(colon - verb_end), ". ", 2))
 		return 0;

@@ -278,7 +278,8 @@ void snapshot_records_read(struct vouch_context *context,
 	if (code != VOUCH_OK)
 		published->count = 0;
 	ends_read(published, snapshot);
-	for (uint32_t i = 0; code == VOUCH_OK && i < snapshot->config->member_count; i++)
+	for (uint32_t i = 0;
+	     code == VOUCH_OK && i < snapshot->config->member_count; i++)
 		snapshot->scene.reported[i] = VOUCH_REPORT_MISSING;
 	fencing_snapshots_read(published, snapshot);
 	vouch__crashes_read(snapshot->config,

@@ -369,11 +369,6 @@ struct vouch_engine {
 	struct vouch_link (*link_observe)(const struct vouch_config *,
 					  const struct vouch_member *,
 					  int visits, struct vouch_deadline);
-	/* Does that member query its primary for its standby name? */
-	enum vouch_answer (*draws_names)(const struct vouch_config *,
-					 const struct vouch_member *,
-					 struct vouch_deadline,
-					 struct vouch_error *);
 	/* Returns true if a delay or a pause holds this standby's replay. It then
 	 * reads from the files what the standby will show after replay. */
 	int (*held_observe)(const struct vouch_config *, struct vouch_deadline,

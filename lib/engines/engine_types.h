@@ -134,9 +134,6 @@ struct vouch_start {
 	 * (P6-S1). */
 	char primary[VOUCH_NAME_SIZE];
 	uint64_t locked_run; /* of that member, as in struct vouch_member */
-	/* By the configuration's members: those that acknowledge under their
-	 * own names, as their agents know no other (draws_names). */
-	uint8_t plain[VOUCH_NODES_MAX];
 	/* The node has diverged, so its server runs but refuses readers
 	 * (P6-S3). If the engine's refuses_reads is false, the server is
 	 * started like any other. */

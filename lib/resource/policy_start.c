@@ -121,9 +121,9 @@ void agent_policy_notice(void)
 		agent_job_request(AGENT_JOB_POLICY);
 }
 
-/* The queue does not know a job that began while /run was full, or under
- * release 0.2.0. Such a job may be about to end without having seen the news.
- * If it lasts, the next monitor requests this job again. */
+/* The queue does not know a job that began while /run was full. Such a job
+ * may be about to end without having seen the news. If it lasts,
+ * the next monitor requests this job again. */
 enum ocf_exitcode agent_policy_run(struct agent *agent)
 {
 	const struct vouch_deadline patience = vouch__deadline_in(TURN_MS);

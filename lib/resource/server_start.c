@@ -133,7 +133,6 @@ static enum vouch_error_code start_settle(struct vouch_context *context,
 					     agent->deadline, start);
 	vouch__abroad_choose(context, &directory, agent->deadline,
 			     &start->abroad);
-	vouch__plain_names(context, agent->deadline, start->plain);
 	start->refuses_reads = agent_has_diverged(agent);
 	start->holds_reads = vouch__must_hold_reads(
 		&agent->config, directory.timeline, directory.log_end);

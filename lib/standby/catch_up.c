@@ -77,8 +77,8 @@ static enum vouch_error_code wal_fetch(struct vouch_context *context,
 
 	if (context->engine->may_relay(context->config) != VOUCH_YES)
 		return vouch__error_set(error, VOUCH_E_STATE,
-					"an earlier release of vouch started "
-					"this server, which therefore streams "
+					"another agent started this server, "
+					"which therefore streams "
 					"only from a primary");
 	code = vouch__relay_follow(context, member, VOUCH_YES, NULL, half,
 				   error);

@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/*
- * This file queries the other members. It reads their state in the cluster,
- * their WAL positions, and the names under which their standbys acknowledge
- * commits.
- */
+/* This file queries the other members' state in the cluster, and their WAL
+ * positions. */
 #include "standby/own_report.h"
 #include "standby/standby.h"
-#include "storage/state_file.h"
 
 uint32_t vouch__peer_states(struct vouch_context *context,
 			    struct vouch_deadline deadline,
@@ -111,93 +107,4 @@ void vouch__positions_ask(struct vouch_context *context,
 	vouch__probe_all(context, wanted, deadline, probes);
 	if (memchr(wanted, again, context->config->member_count))
 		vouch__reports_add(context, deadline, probes);
-}
-
-/* An unreachable member must not delay a start for long. */
-enum { ASK_MS = 1000, ASK_ALL_MS = 4000 };
-
-/* The state file has an entry for each member: {"n2": true, "n3": false}. */
-struct naming {
-	int is_plain;
-};
-static VOUCH_TABLE(shape, naming,
-	VOUCH_FIELD(naming, is_plain, "", BOOL),
-);
-
-/* Returns an object that the caller owns, whatever the file contains. */
-static struct json_object *known_read(const struct vouch_config *config)
-{
-	struct json_object *known = NULL;
-
-	if (vouch__state_read(config, VOUCH_FILE_PLAIN_NAMES, &known,
-			      VOUCH_IGNORED) == VOUCH_OK &&
-	    json_object_is_type(known, json_type_object))
-		return known;
-	json_object_put(known);
-	return json_object_new_object();
-}
-
-static enum vouch_answer known_of(struct json_object *known, const char *name)
-{
-	struct naming naming;
-
-	if (vouch__shape_get_of(name, &shape, known, &naming, NULL) != VOUCH_OK)
-		return VOUCH_UNKNOWN;
-	return naming.is_plain ? VOUCH_YES : VOUCH_NO;
-}
-
-/* Sets *changed if the answer has to be stored. */
-static enum vouch_answer naming_ask(struct vouch_context *context,
-				    const struct vouch_member *member,
-				    struct vouch_deadline deadline,
-				    struct json_object *known, int *changed)
-{
-	enum vouch_answer draws = context->engine->draws_names(
-		context->config, member,
-		vouch__deadline_within(deadline, ASK_MS), VOUCH_IGNORED);
-	enum vouch_answer plain = draws == VOUCH_YES ? VOUCH_NO : VOUCH_YES;
-
-	if (draws == VOUCH_UNKNOWN)
-		return VOUCH_UNKNOWN;
-	*changed |= known_of(known, member->name) != plain;
-	/* An answer that is not stored is queried again at the next start. */
-	(void)!vouch__shape_put_of(member->name, &shape,
-				   &(struct naming){ plain == VOUCH_YES },
-				   known);
-	return plain;
-}
-
-void vouch__plain_names(struct vouch_context *context,
-			struct vouch_deadline deadline,
-			uint8_t plain[VOUCH_NODES_MAX])
-{
-	const struct vouch_config *config = context->config;
-	VOUCH_OWNED_JSON(known) = known_read(config);
-	uint8_t wanted[VOUCH_NODES_MAX];
-	struct vouch_error error = { 0 };
-	int changed = 0;
-
-	memset(plain, 0, VOUCH_NODES_MAX);
-	if (!known)
-		return;
-	memset(wanted, VOUCH_PROBE_FULLY, sizeof(wanted));
-	vouch__probe_not_lost(context, deadline, wanted);
-	deadline = vouch__deadline_within(deadline, ASK_ALL_MS);
-	for (uint32_t i = 0; i < config->member_count; i++) {
-		const struct vouch_member *member = &config->members[i];
-		enum vouch_answer is = known_of(known, member->name);
-
-		if (strcmp(member->name, config->node) == 0 || is == VOUCH_NO)
-			continue;
-		if (wanted[i] != VOUCH_PROBE_NOT) {
-			enum vouch_answer now = naming_ask(
-				context, member, deadline, known, &changed);
-
-			is = now == VOUCH_UNKNOWN ? is : now;
-		}
-		plain[i] = is == VOUCH_YES;
-	}
-	if (changed && vouch__state_write(config, VOUCH_FILE_PLAIN_NAMES, known,
-					  &error) != VOUCH_OK)
-		vouch__standby_report(context, error.text);
 }

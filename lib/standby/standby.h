@@ -69,13 +69,6 @@ void vouch__probe_not_lost(struct vouch_context *context,
 void vouch__positions_ask(struct vouch_context *context,
 			  struct vouch_deadline deadline,
 			  struct vouch_probe probes[VOUCH_NODES_MAX]);
-/* Before a start: sets plain[i] if member i was seen with the agent of an
- * earlier release. During a rolling upgrade such a standby acknowledges only
- * under its node name, so the primary must list that name. The answers are
- * stored, and a member is queried until it has been upgraded. */
-void vouch__plain_names(struct vouch_context *context,
-			struct vouch_deadline deadline,
-			uint8_t plain[VOUCH_NODES_MAX]);
 
 /* --- promotion_score.c --- */
 

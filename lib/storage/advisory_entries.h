@@ -65,8 +65,6 @@
 	X(ALONE, "alone", 1, "the monitor", "the monitor",                     \
 	  "since when no primary has responded to this diverged standby",      \
 	  "when a primary responds")                                           \
-	X(PLAIN_NAMES, "plain-names", 1, "a start", "the next start",          \
-	  "which members run an earlier release", "never")                     \
 	X(POLICY, "policy", 1, "a policy", "a policy, vouch status, metrics",  \
 	  "how many steps the policies took, and why the last was refused",    \
 	  "never")                                                             \

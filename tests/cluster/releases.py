@@ -7,11 +7,8 @@ import tempfile
 
 from labtest import TOP, Failed
 
-PREVIOUS = "7cf9a92c"  # 0.4.0, the last one whose server module is off by default
-WITHOUT_MAJORITY = "697dbcb4"  # 0.3.0, the last one whose members do not store each grant
-WITHOUT_RECEIPTS = "319d6056"  # the last one without receipts, and with marks from the page cache
-LAST = "1e3cad2"  # the one before WITHOUT_WITNESSES
-WITHOUT_WITNESSES = "41c62962"  # the last one without rule 700
+PREVIOUS = "7cf9a92c"  # 0.4.0, the oldest one that runs beside this release
+UNSUPPORTED = "697dbcb4"  # 0.3.0
 FIRST = "efbc0c6"  # the first one whose records and programs are promised to work with every later one
 
 

@@ -88,7 +88,7 @@ def verified(report: Report, it: Lab, name: str) -> None:
     print("# " + " ".join(done.stdout.split()), flush=True)
 
 
-def upgraded(report: Report, release: str = releases.FIRST) -> None:
+def upgraded(report: Report, release: str = releases.PREVIOUS) -> None:
     if not releases.is_here(release):
         print("skip upgrade: THIS CLONE LACKS COMMIT %s, so that nothing was upgraded: git fetch --unshallow" %
               release, flush=True)

@@ -8,9 +8,8 @@ import sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import anew  # noqa: E402
-import releases  # noqa: E402
-from anew import COMMAND, PGDATA, await_counted, refused, succeeded  # noqa: E402
-from data_loss import await_refusal, back_up, lose_primary, put_back  # noqa: E402
+from anew import COMMAND, PGDATA, refused, succeeded  # noqa: E402
+from data_loss import await_refusal, lose_primary  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -63,27 +62,6 @@ def two_nodes(report):
         succeeded(report, "two: n1 begins anew alone", sign(it, "n1", COMMAND, "n2"))
 
 
-def former_release(report):
-    """n2 and n3 know nothing of a new history. Together they have all of the old history, and n1 is lost."""
-    former = releases.stage(releases.LAST)
-    with lab("anewf") as it:
-        await_counted(it, "n1", ["n2", "n3"])
-        back_up(it)
-        it.sql("n1", "insert into dear values (2)")
-        anew.disable(it)
-        for node in ("n2", "n3"):
-            it.run("stage", node, former)
-        put_back(it)
-        succeeded(report, "former: n1 begins anew", sign(it, "n1", "vouch bootstrap --reason=test", "n1"))
-        report.check("former: the old data is closed", it.becomes(lambda: all(
-            "refuses reads" in it.on(node, "vouch", "health", check=False).stdout for node in ("n2", "n3"))))
-        it.run("power", "off", "n1")
-        it.wait_for("both answer again", lambda: all(it.sql(node, "select sum(it) from dear") == "3" for node in ("n2", "n3")))
-        verdicts = [it.asked(node)[1] for node in ("n2", "n3")]
-        report.check("former: neither is promoted", it.promoted() is None and all(
-            any(one["rule"] == 565 and one["outcome"] == "unproven" for one in verdict["findings"]) for verdict in verdicts), verdicts)
-
-
 def outlived(report):
     """The command is killed after its claim. The lost primary returns with every commit before the command is run again."""
     with lab("anewo", "--frugal", "--sync-k", "0") as it:
@@ -100,4 +78,4 @@ def outlived(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"exclusion": exclusion, "two_nodes": two_nodes, "former_release": former_release, "outlived": outlived}))
+    sys.exit(main({"exclusion": exclusion, "two_nodes": two_nodes, "outlived": outlived}))

@@ -10,10 +10,8 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from fresh import ETC, JOIN, MAJOR, PGDATA, fed, fresh_lab, join, refused, scripted, written  # noqa: E402
 from interrupting import killed_at  # noqa: E402
-from labtest import STAGE, Lab, Report, main  # noqa: E402
-import releases  # noqa: E402
-from rolling import standby  # noqa: E402
-from standbys import listed, started, stopped  # noqa: E402
+from labtest import Lab, Report, main  # noqa: E402
+from standbys import listed, started  # noqa: E402
 import vouchlab.lab  # noqa: E402
 from vouchlab import background, database  # noqa: E402
 
@@ -171,27 +169,13 @@ def two_to_three(report: Report) -> None:
         report.check("two: a standby that the operator has left out stays out", contract(it, "n1") == "ANY 1 of n2", contract(it, "n1"))
 
 
-def n3_stop(it: Lab, stage: str) -> None:
-    standby(it, "n3", True)
-    it.wait_for("the server on n3 is stopped", lambda: stopped(it, "n3"))
-    it.run("stage", "n3", stage)
-
-
 def obstacles(report: Report) -> None:
-    earlier = releases.stage(releases.WITHOUT_MAJORITY)
     with fresh_lab("ao", "--nodes", "4", "--frugal") as it:
         set_up(it, 3)
         device = it.on("n1", "cibadmin", "--query", "--xpath", "//primitive[@id='fence-n4']").stdout
         it.on("n1", "cibadmin", "--modify", "--xml-text", device.replace('value="n4"', 'value="n9"'))
         refused(it, report, "n1", ["member", "add", "n4"], "no fence device for n4")
         it.on("n1", "cibadmin", "--modify", "--xml-text", device)
-        n3_stop(it, earlier)
-        standby(it, "n3", False)
-        it.wait_for("n3 has published its state", lambda: fed(it, "n1", "member", "add", "n4", "--dry-run").returncode != 0)
-        refused(it, report, "n1", ["member", "add", "n4"], "n3 has an earlier release")
-        n3_stop(it, STAGE)
-        standby(it, "n3", False)
-        it.wait_for("n3 has published its state", lambda: fed(it, "n1", "member", "add", "n4", "--dry-run").returncode == 0)
         it.run("power", "off", "n3")
         it.wait_for("n3 is fenced", lambda: "OFFLINE: [ n3 ]" in it.on("n1", "crm_mon", "-1").stdout)
         token = scripted(it, "n1", "member", "add", "n4=10.86.0.14", "--invite")["word"]

@@ -13,7 +13,6 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import advisory  # noqa: E402
 import anew  # noqa: E402
 import major  # noqa: E402
-import releases  # noqa: E402
 from anew import PGDATA  # noqa: E402
 from data_loss import back_up, put_back  # noqa: E402
 from fresh import NODES, fed, fresh_lab, join, scripted, set_up  # noqa: E402
@@ -267,35 +266,6 @@ def resumed_under_older_cib(report):
             report.check("resumed: version %s has the commit" % version, major.all_run(it, version) and has(it, "old"))
 
 
-def older_cib_after_former_upgrade(report):
-    """An earlier release restores a backup and upgrades. Its journals name no history, and the older CIB names the restore."""
-    present = major.stage()
-    with lab("hf", "--frugal", stage=major.stage("stage-major-former", releases.stage("41c62962"))) as it:
-        anew.await_counted(it, "n1", ["n2", "n3"])
-        major.home_give(it)
-        it.sql("n1", "create table t (tag text)")
-        back_up(it)
-        anew.disable(it)
-        put_back(it)
-        anew.succeeded(report, "former: the backup is restored", sign(it, "n1", "vouch begin-anew --reason=test", "n1"))
-        anew.await_counted(it, "n1", ["n2", "n3"])
-        cib_save(it, "old")
-        anew.succeeded(report, "former: the upgrade succeeds", major.typed(it, "n1", major.UPGRADE))
-        anew.await_counted(it, "n1", ["n2", "n3"])
-        commit(it, "n1", "new")
-        for node in NODES:
-            it.run("stage", node, present)
-        cib_save(it, "new")
-        before = incarnations(it)
-        cib_push(it, "n1", "old")
-        it.wait_for("Pacemaker has stopped the primary", lambda: not primary_of(it))
-        it.on("n1", "crm_resource", "--wait", timeout=300, check=False)
-        report.check("former: no node starts the old version", not old_version_runs_on(it) and incarnations(it) == before,
-                     old_version_runs_on(it))
-        cib_push(it, "n1", "new")
-        report.check("former: with the right CIB the new version has every commit", soon(lambda: has(it, "new"), 90), status(it, "n1"))
-
-
 def older_cib_after_interruption(report):
     """The upgrade is killed after its claim, and the old version gets a primary while n1 is off. An older CIB hides that primary."""
     with lab("hi", "--frugal", stage=major.stage()) as it:
@@ -360,5 +330,4 @@ if __name__ == "__main__":
                    "resource-after-interrupted-leave": resource_after_interrupted_leave,
                    "older-cib-after-upgrade": older_cib_after_upgrade,
                    "resumed-under-older-cib": resumed_under_older_cib,
-                   "older-cib-after-former-upgrade": older_cib_after_former_upgrade,
                    "older-cib-after-interruption": older_cib_after_interruption}))

@@ -14,17 +14,13 @@ import releases  # noqa: E402
 from labtest import STAGE, TOP, lab, main  # noqa: E402
 
 EVIDENCE = os.path.join(TOP, "contrib/examples/fenced-but-unclean.json")
-COMMANDS = ("status", "doctor", "health", "check", "explain", "history", "contract show", "rules", "promote --dry-run", "rejoin --dry-run")
-# Since the release before the shared library, these are compared as well. A command that fails prints its error as JSON.
-FURTHER = ("health primary", "health replica --lag=1GB", "history --alerts", "explain reads", "what-if n1=down", "replay /tmp/evidence.json",
-           "decide /tmp/evidence.json", "files", "setup --dry-run", "join n1 --dry-run", "leave --dry-run", "switchover n9", "site lost --dry-run")
-# The earlier releases disagree here, and the later one's value applies. 1e3cad2 names the running server, and 41c62962 the missing primary.
-SUPERSEDED = {(releases.LAST, "rejoin --dry-run", "after a refusal"): {
-    (".error.invariant", "str", "P6-A1"): (".error.invariant", "str", "P6-S1")}}
-# These state files are now entries of the advisory record, so `vouch files` does not list them.
-ADVISORY = {("[].name", "str", name) for name in ("admitted", "asked", "left")}
-# `vouch check` and `vouch explain` now offer the loss that `vouch status` offers: with its bound, and on the node that may accept it.
-AS_STATUS = {".summary.loss." + name for name in ("bound", "node", "on", "incarnation")}
+# A command that fails prints its error as JSON.
+COMMANDS = ("status", "doctor", "health", "check", "explain", "history", "contract show", "rules", "promote --dry-run", "rejoin --dry-run",
+            "health primary", "health replica --lag=1GB", "history --alerts", "explain reads", "what-if n1=down", "replay /tmp/evidence.json",
+            "decide /tmp/evidence.json", "files", "setup --dry-run", "join n1 --dry-run", "leave --dry-run", "switchover n9", "site lost --dry-run")
+# Another rule set has other findings, and a decision of 0.4.0 is shown without its summary.
+DECISIONS = ("check", "explain", "promote --dry-run", "rules", "what-if n1=down", "decide /tmp/evidence.json")
+OF_RULE_SET = (".findings[]", ".verdict.findings[]", ".summary.", "[].")
 
 
 def fields(value, path=""):
@@ -77,10 +73,9 @@ def compare(report, it, node, when, release, commands):
         asked.append({**{command: printed(it, node, command) for command in commands}, "metrics": metrics(it, node)})
         orders.append(checks(it, node))
     for command in asked[1]:
-        later = SUPERSEDED.get((release, command, when), {})
-        if command in ("check", "explain", "promote --dry-run"):
-            later = {old: new for old in asked[0][command] if old[0] in AS_STATUS for new in asked[1]["status"] if new[0] == old[0]}
-        before = {later.get(one, one) for one in asked[0][command] & asked[2][command]} - (ADVISORY if command == "files" else set())
+        before = asked[0][command] & asked[2][command]
+        if command in DECISIONS:
+            before = {one for one in before if not one[0].startswith(OF_RULE_SET)}
         report.check("json fields: vouch %s on %s %s has the %d fields of %s" % (command, node, when, len(before), release),
                      before <= asked[1][command], sorted(before - asked[1][command], key=str))
     report.check("json fields: vouch doctor on %s %s has the checks of %s in their order" % (node, when, release),
@@ -115,7 +110,4 @@ def json_fields(report, release, commands):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"json-fields": lambda report: json_fields(report, releases.LAST, COMMANDS),
-                   "before-the-library": lambda report: json_fields(report, releases.WITHOUT_WITNESSES, COMMANDS + FURTHER),
-                   "before-receipts": lambda report: json_fields(report, releases.WITHOUT_RECEIPTS, COMMANDS + FURTHER),
-                   "before-majority": lambda report: json_fields(report, releases.WITHOUT_MAJORITY, COMMANDS + FURTHER)}))
+    sys.exit(main({"json-fields": lambda report: json_fields(report, releases.PREVIOUS, COMMANDS)}))

@@ -14,17 +14,15 @@ from typing import Callable, Iterator
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import live  # noqa: E402
-import releases  # noqa: E402
-from labtest import PG_BIN, STAGE, Lab, Report, lab, main  # noqa: E402
+from labtest import PG_BIN, Lab, Report, lab, main  # noqa: E402
 from leaving import SHELL  # noqa: E402
-from live import enforced, install, pcs, undisturbed, vouch  # noqa: E402
-from manual import commands, typed  # noqa: E402
+from live import enforced, pcs, undisturbed, vouch  # noqa: E402
+from manual import commands  # noqa: E402
 from policies import Pair, other, pair  # noqa: E402
 from pooler import POSTGRES  # noqa: E402
 from standbys import everybody_counts, pacemaker_start, pacemaker_stop, started  # noqa: E402
 
 CONFIGURATION = "/var/lib/postgresql/vouch/postgresql.conf"
-EARLIER = releases.WITHOUT_RECEIPTS
 
 
 @contextlib.contextmanager
@@ -253,103 +251,28 @@ def takeover(report: Report, it: Lab) -> None:
     report.check("takeover: no acknowledged commit is lost", not loss, loss)
 
 
-# --- three nodes, and an earlier release ---
-
 def fallback(report: Report, it: Lab) -> None:
     """This is also the control of undisturbed(): pgbench notices a restart."""
-    install(it, "n3", releases.stage(EARLIER))
-    everybody_counts(it)
+    it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "server_module", "--parameter-value", "off")
+    Pair(it).idle("n1")
     report.check("fallback: the primary has the module", "vouch" in it.sql("n1", "show shared_preload_libraries"))
     before, load = started(it, "n1"), live.load(it, "n1", 10)
     text = vouch(it, "n1", "contract set --k=2")
-    report.check("fallback: the plan announces the restart", "cannot write" in text and "earlier release" in text, text)
+    report.check("fallback: the plan announces the restart", "cannot write" in text, text)
     report.check("fallback: the primary restarts with the new contract", started(it, "n1") != before and enforced(it, "n1") == (2, 2))
     report.check("fallback: the connections break", load.end()[0])
-    report.check("fallback: the earlier release applies the contract", it.becomes(lambda: enforced(it, "n3") == (2, 2)))
-
-
-def downgrade(report: Report, it: Lab) -> None:
-    vouch(it, "n1", "contract set --k=0")
-    done = typed(it, "n1", commands("rolling-upgrade.md", "Downgrade to a release without the server module")[0])
-    report.check("downgrade: the manual's commands succeed", done.returncode == 0, done.stdout + done.stderr)
-    it.on("n1", "crm_resource", "--resource", "pgsql", "--delete-parameter", "server_module")
-    Pair(it).idle("n1")
-    for node in sorted(("n1", "n2", "n3"), key=lambda name: name == str(it.promoted())):
-        install(it, node, releases.stage(EARLIER))
-        it.wait_for("both standbys stream", it.all_stream)
-    primary = it.promoted()
-    report.check("downgrade: the earlier release promotes a node with the lowered contract", enforced(it, primary) == (0, 0))
-    it.contract_set(primary, "--k=1")
-    everybody_counts(it)
-    Pair(it).idle(primary)
-    it.sql(primary, "create table last ()")
-    it.run("power", "off", primary)
-    it.run("wait", "promoted", "--not", primary)
-    report.check("downgrade: it proves a failover after a raise", it.sql(it.promoted(), "select to_regclass('last')") == "last")
-
-
-def hasty_downgrade(report: Report, it: Lab) -> None:
-    """The standbys' WAL still has k=1, and the primary stays in the epoch of the live change."""
-    standbys, before = ("n2", "n3"), started(it, "n1")
-    for node in standbys:
-        it.block(node, "n1")
-    it.wait_for("no standby streams", lambda: it.streaming("n1") == 0)
-    vouch(it, "n1", "contract set --k=0")
-    for node in standbys:
-        it.run("stage", node, releases.stage(EARLIER))
-    report.check("hasty_downgrade: the lowering was live", started(it, "n1") == before)
-    lost_with_a_commit(report, it, "hasty_downgrade", "n1", standbys)
-    for node in standbys:
-        it.run("stage", node, STAGE)
-        it.unblock(node)
-    returns_with_the_commit(report, it, "hasty_downgrade", "n1")
-
-
-def disowned_downgrade(report: Report, it: Lab) -> None:
-    """An earlier release finds its primary without the contract. The standbys keep this release, and get no WAL."""
-    standbys = ("n2", "n3")
-    vouch(it, "n1", "contract set --k=2")
-    vouch(it, "n1", "contract set --k=1")
-    for node in standbys:
-        it.block(node, "n1")
-    it.wait_for("no standby streams", lambda: it.streaming("n1") == 0)
-    it.on("n1", "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-    Pair(it).idle("n1")
-    it.run("stage", "n1", releases.stage(EARLIER))
-    data = os.path.dirname(CONFIGURATION)
-    control = (*POSTGRES, PG_BIN + "pg_ctl", "-D", data, "-l", "/tmp/manual.log")
-    it.on("n1", *control, "stop", "-m", "immediate")
-    it.on("n1", "rm", data + "/standby.signal")
-    it.on("n1", *control, "start", "-o", "-c synchronous_standby_names=")
-    it.sql("n1", "create table alone ()")
-    done = it.on("n1", "crm_resource", "--resource", "pgsql", "--force-check", check=False)
-    report.check("disowned_downgrade: the earlier agent notices the manual start",
-                 "not started by its agent" in done.stdout + done.stderr, done.stdout + done.stderr)
-    attempts = it.attempts(standbys)
-    it.run("power", "off", "n1")
-    it.wait_for("the cluster manages the resource", lambda: it.on("n2", "crm_attribute", "--name", "maintenance-mode", "--delete"))
-    it.wait_for("Pacemaker has requested a promotion", lambda: it.attempts(standbys) > attempts)
-    Pair(it).idle("n2")
-    text = it.on("n2", "vouch", "check", "--proof", check=False).stdout
-    report.check("disowned_downgrade: rule 565 vetoes the standbys", not it.promoted() and "veto: rule 565" in text, text)
-    it.run("stage", "n1", STAGE)
-    for node in standbys:
-        it.unblock(node)
-    returns_with_the_commit(report, it, "disowned_downgrade", "n1")
+    report.check("fallback: a standby applies the contract", it.becomes(lambda: enforced(it, "n3") == (2, 2)))
 
 
 Case = Callable[[Report, Lab], None]
 CLUSTERS: dict[str, tuple[Case, ...]] = {
     "three": (changes, overrides, broken_file, monitors, veto, failover),
     "two": (reboot, interruption, minor_upgrade, kept, cold_start, takeover),
-    **{case.__name__: (case,) for case in (former_primary, fallback, downgrade, hasty_downgrade, disowned_downgrade)},
+    **{case.__name__: (case,) for case in (former_primary, fallback)},
 }
 
 
 def cluster_run(name: str, cases: list[Case], report: Report) -> None:
-    if name not in ("two", "three", "former_primary") and not releases.is_here(EARLIER):
-        print("skip %s: this clone lacks commit %s: git fetch --unshallow" % (name, EARLIER), flush=True)
-        return
     with contextlib.ExitStack() as stack:
         if name == "two":
             it = stack.enter_context(pair("l2", *live.MODULE)).it

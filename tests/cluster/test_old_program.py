@@ -35,7 +35,7 @@ def run(stage, *command):
         "PATH": os.environ["PATH"], "LD_LIBRARY_PATH": os.path.dirname(library_of(stage)), "LD_BIND_NOW": "1"})
 
 
-def old_program(report, release=releases.WITHOUT_WITNESSES):
+def old_program(report, release):
     if not releases.is_here(release):
         print("skip old program: this clone does not have the release " + release)
         return
@@ -68,6 +68,4 @@ def whole_interface(report, release):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"old-program": old_program,
-                   "before-receipts": lambda report: whole_interface(report, releases.WITHOUT_RECEIPTS),
-                   "before-majority": lambda report: whole_interface(report, releases.WITHOUT_MAJORITY)}))
+    sys.exit(main({"old-program": lambda report: whole_interface(report, releases.PREVIOUS)}))

@@ -10,14 +10,12 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import manual  # noqa: E402
-import releases  # noqa: E402
 import stops  # noqa: E402
 from hypervisor import Hypervisor  # noqa: E402
 from labtest import PG_BIN, lab, main  # noqa: E402
 from policies import Pair  # noqa: E402
 from signing import sign  # noqa: E402
 
-WITHOUT_RULE = "319d6056"
 STATE = "/var/lib/vouch/pgsql/"
 RESTART = manual.command("fencing.md", "With two nodes", "crm_resource --restart")
 ACCEPT = manual.command("fencing.md", "With two nodes", "vouch accept-loss")
@@ -238,17 +236,7 @@ def maintenance(report):
         report.check("maintenance: that remedy is enough", it.becomes(lambda: commits(it, it.promoted() or "n2", "last", 3)))
 
 
-def downgraded(report):
-    """n3 has published a report, and then gets a release that never disconnects."""
-    with cluster(3) as (it, _):
-        it.run("stage", "n3", releases.stage(WITHOUT_RULE))
-        it.on("n1", "crm_resource", "--ban", "--promoted", "--resource", "pgsql-clone", "--node", "n3")
-        it.run("power", "off", "n1")
-        report.check("downgraded: n2 takes over", it.becomes(lambda: commits(it, "n2", "last", 3)))
-        report.check("downgraded: the verdict says what is unconfirmed", reasons(it, "n2") == ["DISCONNECT_UNSUPPORTED"], reasons(it, "n2"))
-
-
 if __name__ == "__main__":
     sys.exit(main({"three-before": three_before, "three-during": three_during, "three-after": three_after,
                    **{"two-" + when: lambda report, when=when: two(report, when) for when in ("before", "during", "after")},
-                   "harmless": harmless, "peer-lost": peer_lost, "standby": standby, "maintenance": maintenance, "downgraded": downgraded}))
+                   "harmless": harmless, "peer-lost": peer_lost, "standby": standby, "maintenance": maintenance}))

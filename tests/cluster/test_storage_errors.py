@@ -8,12 +8,9 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import releases  # noqa: E402
-from data_loss import printed  # noqa: E402
 from failing_disk import disk  # noqa: E402
-from labtest import STAGE, Failed, lab, main  # noqa: E402
+from labtest import Failed, lab, main  # noqa: E402
 from rolling import NODES  # noqa: E402
-from signing import sign  # noqa: E402
 
 INSERT = "set synchronous_commit = local; insert into kept values (0)"
 KEPT = "select count(*) from kept where it > 0"
@@ -39,9 +36,9 @@ def boot(it, disks):
 
 
 @contextlib.contextmanager
-def after_outage(name, stage):
-    """All disks fail under that release, each with WAL in flight. The nodes then boot with this release and repaired disks."""
-    with lab(name, "--frugal", stage=stage) as it, contextlib.ExitStack() as stack:
+def after_outage(name):
+    """All disks fail, each with WAL in flight. The nodes then boot with repaired disks."""
+    with lab(name, "--frugal") as it, contextlib.ExitStack() as stack:
         disks = {node: stack.enter_context(disk(it, node)) for node in reversed(NODES)}
         primary, before = it.promoted(), incarnations(it)
         it.sql(primary, "create table kept as select generate_series(1, 100) as it")
@@ -51,8 +48,6 @@ def after_outage(name, stage):
                 it.sql(primary, INSERT)
         for node in NODES:
             await_failed_start(it, node)
-            if stage != STAGE:
-                it.run("stage", node, STAGE)
         for node in NODES:
             it.run("power", "off", node)
         it.wait_for("all nodes have booted", lambda: boot(it, disks.values()))
@@ -60,29 +55,10 @@ def after_outage(name, stage):
 
 
 def outage(report):
-    with after_outage("so", STAGE) as (it, _, renewed):
+    with after_outage("so") as (it, _, renewed):
         if report.check("outage: no node is taken to have lost WAL", not renewed, renewed):
             it.wait_for("there is a primary, and both standbys stream", lambda: it.promoted() and it.streaming(it.promoted()) == 2)
             report.check("outage: there is a primary with every commit, without an operator", it.sql(it.promoted(), KEPT) == "100")
-
-
-def earlier_marks(report):
-    """Marks that are too high look like lost WAL, so the veto stays. Its advice must lead to a primary."""
-    if not releases.is_here(releases.WITHOUT_RECEIPTS):
-        print("skip earlier marks: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_RECEIPTS)
-        return
-    with after_outage("se", releases.stage(releases.WITHOUT_RECEIPTS)) as (it, primary, renewed):
-        report.check("earlier marks: every node has less WAL than its mark", renewed == list(NODES), renewed)
-        it.wait_for("rule 540 vetoes the last primary", lambda: it.asked(primary)[1]["rule"] == 540)
-        advice = {printed(it, node, "accept the data loss") for node in NODES}
-        checks = [it.on(node, "vouch", "check", check=False).stdout for node in NODES]
-        report.check("earlier marks: vouch check names the way out on every node",
-                     all("run on %s:\n    vouch accept-loss" % primary in text for text in checks), checks)
-        report.check("earlier marks: every node advises the same command on the node with the most WAL",
-                     advice == {(primary, "vouch accept-loss")}, advice)
-        done = sign(it, *advice.pop(), primary)
-        report.check("earlier marks: that command leads to a primary with every commit",
-                     done.returncode == 0 and it.promoted() == primary and it.sql(primary, KEPT) == "100", done.stdout)
 
 
 def restart(report):
@@ -109,4 +85,4 @@ def restart(report):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"outage": outage, "earlier-marks": earlier_marks, "restart": restart}))
+    sys.exit(main({"outage": outage, "restart": restart}))

@@ -12,11 +12,11 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import releases  # noqa: E402
 from labtest import HERE, PG_BIN, STAGE, TOP, Failed, main  # noqa: E402
 
 STORED = os.path.join(TOP, "tests", "stored")
 PORT = "25462"
+NOTE = "This is the stored verdict of rule set 1."
 
 
 def run(*command, check=True, **options):
@@ -57,11 +57,16 @@ def journals(report, nodes):
     for name, it in nodes.items():
         for attempt in it.attempts():
             done = it.ask("replay", attempt["request"], check=False)
-            told = it.ask("explain", "--proof", attempt["request"], check=False)
+            told = it.ask("explain", attempt["request"], check=False)
             word = "veto" if attempt["outcome"] == "denied" else "permit"
-            report.check("stored: a %s of %s is replayed byte for byte, and explained" % (word, name),
-                         done.returncode == 0 and "\n%s: " % word in told.stdout,
+            as_json = json.loads(it.ask("--output-as=json", "explain", attempt["request"]).stdout)
+            report.check("stored: replay and explain show a %s of %s as stored, and say so" % (word, name),
+                         done.returncode == 0 and all(NOTE in text and "\n%s: " % word in text for text in (done.stdout, told.stdout)) and
+                         as_json["decision"] == word and NOTE in json.dumps(as_json["summary"]),
                          done.stdout + done.stderr + told.stdout[:200] + told.stderr)
+            for form in ("html", "xml"):
+                shown = it.ask("--output-as=" + form, "explain", attempt["request"], check=False)
+                report.check("stored: so does explain as " + form, shown.returncode == 0 and NOTE in shown.stdout, shown)
 
 
 def status(report, it):
@@ -116,6 +121,4 @@ def stored(report, release):
 
 
 if __name__ == "__main__":
-    sys.exit(main({"stored": lambda report: stored(report, releases.FIRST),
-                   "before-receipts": lambda report: stored(report, releases.WITHOUT_RECEIPTS),
-                   "before-majority": lambda report: stored(report, releases.WITHOUT_MAJORITY)}))
+    sys.exit(main({release: lambda report, release=release: stored(report, release) for release in sorted(os.listdir(STORED))}))

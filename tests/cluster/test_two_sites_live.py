@@ -18,7 +18,7 @@ from pooler import POSTGRES  # noqa: E402
 from sites import SITES, named  # noqa: E402
 from standbys import started  # noqa: E402
 
-EARLIER = releases.WITHOUT_RECEIPTS
+EARLIER = releases.PREVIOUS
 
 
 def k_set(report: Report, it: Lab, primary: str, k: int) -> None:

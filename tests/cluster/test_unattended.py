@@ -10,9 +10,8 @@ import tempfile
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import fresh  # noqa: E402
-import releases  # noqa: E402
 from anew import COMMAND, succeeded  # noqa: E402
-from labtest import PG_BIN, STAGE, TOP, Report, lab, main  # noqa: E402
+from labtest import PG_BIN, TOP, Report, lab, main  # noqa: E402
 from policies import Pair, other, pair  # noqa: E402
 from signing import sign  # noqa: E402
 
@@ -198,25 +197,6 @@ def retried(report: Report) -> None:
         report.check("the failed promotion is requested again", "rejected" in [one["outcome"] for one in it.decisions(node)])
 
 
-def earlier_release(report: Report) -> None:
-    with lab("pe", "--nodes", "2", "--frugal", "--stonith-action", "off", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
-        two = Pair(it)
-        primary = two.primary()
-        it.run("stage", primary, STAGE)
-        it.run("power", "off", other(primary))
-        two.fenced(other(primary))
-        two.choose("without_standby", "continue")
-        shows(two, report, primary, "status", "cannot act: %s has an earlier release" % other(primary))
-        report.check("commits block beside an earlier release", two.is_synchronous(primary) and not two.commits(primary))
-        it.run("stage", other(primary), STAGE)
-        it.run("power", "on", other(primary))
-        two.whole()
-        two.idle(primary)
-        it.run("power", "off", other(primary))
-        two.lowered(primary)
-        shows(two, report, primary, "history", "contract lowered by policy")
-
-
 if __name__ == "__main__":
     sys.exit(main({"steps": steps, "own-timeline": own_timeline, "quorum-device": quorum_device, "refusals": refusals, "three": three,
-                   "no-harm": no_harm, "retried": retried, "earlier-release": earlier_release}))
+                   "no-harm": no_harm, "retried": retried}))

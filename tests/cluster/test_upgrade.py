@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1, P6-A1: a cluster of the first release is upgraded node by node, under load, with a failover while nodes of both
+"""P6-S1, P6-A1: a cluster of release 0.4.0 is upgraded node by node, under load, with a failover while nodes of both
 releases run and one after it. Only what users see is looked at: who is promoted, who streams, and that nothing is lost."""
 import os
 import sys

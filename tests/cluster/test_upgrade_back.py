@@ -8,14 +8,12 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import releases  # noqa: E402
 from anew import NODES, await_counted, refused, replays, succeeded  # noqa: E402
 from labtest import lab, main  # noqa: E402
 from major import ACCEPT, BACK, NEW, UPGRADE, having, home_give, stage, typed  # noqa: E402
 from signing import sign  # noqa: E402
 
 COMMAND = BACK + " --yes --reason=test"
-BEFORE_GATE = "41c62962"
 BEFORE = "from BEFORE the upgrade"
 SITES = "/var/lib/vouch/pgsql/sites"
 NO_PRIMARY = ('<rsc_location id="no-primary" rsc="pgsql-clone"><rule id="no-primary-rule" role="Promoted" score="-INFINITY">'
@@ -130,23 +128,5 @@ def unproven(report):
         refused(report, "unproven: back is refused beside a second site", sign(it, "n1", COMMAND, "n1"), "vouch site remove b")
 
 
-def former_release(report):
-    """The release before the gate makes the upgrade, and records neither the seal nor the standbys' positions."""
-    present = stage("stage-back")
-    with lab("backf", "--frugal", stage=stage("stage-back-former", releases.stage(BEFORE_GATE))) as it:
-        await_counted(it, "n1", ["n2", "n3"])
-        prepare(it)
-        fall_behind(it, "n3")
-        commit(it, 400)
-        upgrade(report, it)
-        for node in NODES:
-            it.run("stage", node, present)
-        primary = fail_over(it)
-        refused(report, "former: n3 is refused while the directory on n2 is unknown", sign(it, "n3", COMMAND, primary),
-                "On n2, run: " + BACK)
-        succeeded(report, "former: n2 goes back", sign(it, "n2", COMMAND, primary))
-        report.check("former: n2 has every commit", rows(it, "n2") == 400)
-
-
 if __name__ == "__main__":
-    sys.exit(main({"behind": behind, "all_behind": all_behind, "unproven": unproven, "former_release": former_release}))
+    sys.exit(main({"behind": behind, "all_behind": all_behind, "unproven": unproven}))

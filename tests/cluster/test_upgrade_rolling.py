@@ -1,70 +1,42 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""P6-S1: a rolling upgrade from an earlier release loses nothing under load, with a failover in each direction.
-vouch status warns for as long as a node has a release without witnesses, also while the node is off."""
+"""P6-S1: a rolling upgrade from 0.4.0 loses nothing under load, with a failover in each direction. An older member is refused."""
 import os
 import sys
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import fresh  # noqa: E402
 import releases  # noqa: E402
 from labtest import STAGE, lab, main  # noqa: E402
-from rolling import NODES, admitted, back, failover, power_cut, upgrade, verified  # noqa: E402
-from witnessing import grants, stores_grants  # noqa: E402
+from rolling import NODES, admitted, failover, upgrade, verified  # noqa: E402
 
 
-def warns(it, node, of):
-    return of + " an earlier release" in " ".join(it.on(node, "vouch", "status").stdout.split())
+def unsupported(report):
+    """n3 gets 0.3.0. The primary keeps running, but nothing that needs a promotion is begun until n3 has 0.4.0."""
+    refusal = "n3 runs a release of vouch before 0.4.0"
 
+    def printed(node, *words):
+        done = it.on(node, "vouch", *words, check=False, timeout=200)
+        return done.returncode, " ".join((done.stdout + done.stderr).split())
 
-def rolling(report):
-    with lab("ur", "--frugal", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
-        it.run("workload", "start", "--rate", "10")
-        upgrade(it, "n3")
-        report.check("rolling: status names the nodes of the earlier release", warns(it, "n3", "n1 and n2 have"))
+    older, previous = releases.stage(releases.UNSUPPORTED), releases.stage(releases.PREVIOUS)
+    with lab("uo", "--frugal", "--unlink-agents", "--server-module", "off") as it:
+        it.run("workload", "start", "--rate", "5")
         admitted(it)
-        it.on("n1", "vouch", "--yes", "switchover", "n3", timeout=200)
-        it.wait_for("all follow n3", it.all_stream)
-        admitted(it)
-        back(it, power_cut(report, it, "from this release to the earlier one"))
-        admitted(it)
-        old = it.promoted()
-        # Only the package is replaced: neither Pacemaker nor PostgreSQL is restarted.
-        it.run("stage", next(n for n in NODES if n not in (old, "n3")), STAGE)
-        power_cut(report, it, "from the earlier release to this one")
-        report.check("rolling: status names the node that is off", it.becomes(lambda: warns(it, "n3", old + " has")))
-        it.run("stage", old, STAGE)
-        back(it, old)
-        report.check("rolling: the warning ends", it.becomes(lambda: not any(warns(it, n, "") for n in NODES)))
-        verified(report, it, "rolling")
-
-
-def before_majority(report):
-    """The members of the earlier release store no grants. Each release takes over from the other, beside a member of either."""
-    if not releases.is_here(releases.WITHOUT_MAJORITY):
-        print("skip before majority: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_MAJORITY)
-        return
-    with lab("um", "--frugal", "--unlink-agents", stage=releases.stage(releases.WITHOUT_MAJORITY)) as it:
-        it.run("workload", "start", "--rate", "10")
-        upgrade(it, "n3")
-        report.check("before majority: the job grants starts on the upgraded node", it.becomes(lambda: stores_grants(it, "n3")))
-        failover(report, it, "n1", "n3", "from 0.3.0 to the only upgraded node")
-        failover(report, it, "n3", "n2", "from the only upgraded node to 0.3.0")
-        report.check("before majority: the upgraded node stores a grant of 0.3.0", it.becomes(
-            lambda: max(grants(it, "n3").items()) == max(grants(it, "n2").items())))
-        # Only the package is replaced. The primary's worker is still that of 0.3.0, which does not know the job.
-        started = it.sql("n2", "select pg_postmaster_start_time()")
-        it.run("stage", "n2", STAGE)
-        report.check("before majority: the job starts on a primary that keeps running", it.becomes(lambda: stores_grants(it, "n2")) and
-                     it.sql("n2", "select pg_postmaster_start_time()") == started)
-        failover(report, it, "n2", "n1", "from this release to the last node of 0.3.0")
-        failover(report, it, "n1", "n3", "from the last node of 0.3.0 to this release")
-        upgrade(it, "n1")
-        failover(report, it, "n3", "n1", "when all are upgraded")
-        report.check("before majority: every member stores the last grant", it.becomes(
-            lambda: all(stores_grants(it, node) and max(grants(it, node).items()) == max(grants(it, "n1").items()) for node in NODES)))
-        verified(report, it, "before majority")
+        started = it.sql("n1", "select pg_postmaster_start_time()")
+        upgrade(it, "n3", older)
+        for node in ("n1", "n2"):
+            report.check("unsupported: vouch status on %s names n3" % node,
+                         it.becomes(lambda node=node: refusal in printed(node, "status")[1]), printed(node, "status"))
+        for node, command in (("n2", "check"), ("n1", "--yes switchover n2"), ("n1", "--yes restart n1"), ("n1", "--yes contract set --k=2")):
+            code, text = printed(node, *command.split())
+            report.check("unsupported: vouch %s refuses" % command, code != 0 and refusal in text, (code, text))
+        print("# %s\n# %s" % (printed("n1", "status"), printed("n1", "doctor")), flush=True)
+        report.check("unsupported: the primary keeps running, and is healthy", printed("n1", "health", "primary")[0] == 0 and
+                     it.sql("n1", "select pg_postmaster_start_time()") == started)
+        upgrade(it, "n3", previous)
+        failover(report, it, "n1", "n2", "once n3 has 0.4.0")
+        verified(report, it, "unsupported")
 
 
 def without_module(report):
@@ -88,7 +60,8 @@ def without_module(report):
         failover(report, it, "n1", "n3", "from 0.4.0 to the only node with the module")
         admitted(it)
         plan = it.on("n3", "vouch", "contract", "set", "--k=2", "--dry-run", check=False)
-        report.check("without module: beside 0.4.0, a contract change needs a restart", "earlier release" in plan.stdout + plan.stderr, plan)
+        report.check("without module: beside 0.4.0, a contract change needs a restart",
+                     "0.4.0 without the server module" in " ".join((plan.stdout + plan.stderr).split()), plan)
         failover(report, it, "n3", "n2", "from the only node with the module to 0.4.0")
         it.run("stage", "n1", STAGE)
         failover(report, it, "n2", "n1", "to an upgraded node whose server has no module")
@@ -116,40 +89,7 @@ def without_module(report):
         verified(report, it, "without module")
 
 
-def join(report):
-    """The earlier release sends the configuration files in its invitation. The joining nodes have none."""
-    with lab("uj", "--frugal", "--no-database", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
-        fresh.server_make(it, "n1")
-        it.on("n1", "sh", "-c", "echo work_mem=7MB >>%s/postgresql.conf" % fresh.ETC)
-        it.sql("n1", "create table kept as select 1")
-        for node in NODES[1:]:
-            fresh.databases_remove(it, node)
-            it.run("stage", node, STAGE)
-        fresh.set_up(it)
-        it.run("power", "off", "n1")
-        query = "select pg_is_in_recovery(), *, current_setting('work_mem') from kept"
-        report.check("join: a node that joined a primary of the earlier release takes over with its data and settings",
-                     it.becomes(lambda: "f|1|7MB" in [it.sql(node, query) for node in NODES[1:]]))
-
-
-def cascade(report):
-    """Only the package is replaced. The earlier release has started n3 so that it can stream only from a primary."""
-    with lab("uc", "--frugal", stage=releases.stage(releases.WITHOUT_WITNESSES)) as it:
-        def is_restricted():
-            return " target_session_attrs='read-write'" in it.sql("n3", "select pg_read_file('postmaster.opts')")
-
-        for node in NODES:
-            it.run("stage", node, STAGE)
-        started = [it.sql(node, "select pg_postmaster_start_time()") for node in NODES[:2]]
-        report.check("cascade: n3 is restricted to a primary", is_restricted())
-        it.on("n1", "crm_resource", "--resource", "pgsql", "--set-parameter", "cascade", "--parameter-value", "n3:n2")
-        report.check("cascade: the agent restarts n3 without that restriction", it.becomes(lambda: not is_restricted()))
-        report.check("cascade: the other servers keep running",
-                     started == [it.sql(node, "select pg_postmaster_start_time()") for node in NODES[:2]])
-
-
 if __name__ == "__main__":
-    if releases.is_here(releases.WITHOUT_WITNESSES):
-        sys.exit(main({"rolling": rolling, "before-majority": before_majority, "without-module": without_module, "join": join,
-                       "cascade": cascade}))
-    print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.WITHOUT_WITNESSES)
+    if releases.is_here(releases.UNSUPPORTED):
+        sys.exit(main({"unsupported": unsupported, "without-module": without_module}))
+    print("skip rolling: this clone lacks commit %s: git fetch --unshallow" % releases.UNSUPPORTED)

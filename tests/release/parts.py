@@ -54,14 +54,13 @@ NODES = {
     "advised_password": "`password`",
 }
 UPGRADES = {
-    "json_fields": "the JSON of each earlier release; `files`",
+    "json_fields": "the JSON of 0.4.0; `files`",
     "upgrade_major major": "`upgrade-postgresql`",
-    "upgrade": "the first release",
-    "upgrade_last": "the later releases",
-    "upgrade_rolling rolling before-majority": "the last release without witnesses, and 0.3.0",
+    "upgrade": "a rolling upgrade from 0.4.0",
+    "upgrade_rolling": "the server module beside 0.4.0, and the refusal beside 0.3.0",
     "downgrade": "a downgrade",
     "stored_records": "the files of each earlier release",
-    "old_program": "programs that were linked against each earlier release; `rules`",
+    "old_program": "programs that were linked against 0.4.0; `rules`",
 }
 # These unit tests run real servers, and need no cluster.
 PLAIN_SERVERS = {"report_program": "`report`"}

@@ -88,7 +88,6 @@ static void each_form_of_advice_yields_its_command_and_node(void **state)
 		{ "To resume, run on this node: vouch join", "vouch join", "" },
 		{ "On the primary, run: vouch adopt", "vouch adopt", "" },
 		{ "If it is down on n1, run: vouch check", "vouch check", "" },
-		{ "To go on, type on n2: vouch rejoin", "vouch rejoin", "n2" },
 		{ "Pacemaker does not run on n2: it is off", "", "" },
 		{ "Run on n2. The cause is: a full disk", "", "" },
 	};

@@ -127,10 +127,11 @@ static void primary_reports(const char *uninterrupted)
 {
 	notes.count = 1;
 	strcpy(notes.by[0].node, "n1");
-	VOUCH_PRINT(notes.by[0].text,
-		    "{\"granted\":{\"generation\":1,\"grants\":[],"
-		    "\"admits\":1,\"journal\":\"yes\",\"uninterrupted\":\"%s\"}}",
-		    uninterrupted);
+	VOUCH_PRINT(
+		notes.by[0].text,
+		"{\"granted\":{\"generation\":1,\"grants\":[],"
+		"\"admits\":1,\"journal\":\"yes\",\"uninterrupted\":\"%s\"}}",
+		uninterrupted);
 }
 
 static void an_interrupted_primary_alone_makes_no_witness(void **state)
@@ -212,7 +213,8 @@ static enum vouch_error_code collect_beside(const char *node, const char *text,
 static void only_a_release_before_0_4_0_is_refused(void **state)
 {
 	static const char *const older[] = {
-		"{\"nodes\":{\"n1\":{\"incarnation\":\"i\",\"timeline\":1,\"lsn\":9}}}",
+		"{\"nodes\":{\"n1\":{\"incarnation\":\"i\",\"timeline\":1,"
+		"\"lsn\":9}}}",
 		"{\"nodes\":{},\"granted\":{\"generation\":1,\"grants\":[]}}",
 		"{\"granted\":{\"generation\":1,\"grants\":[],\"amends\":1}}",
 	};
@@ -233,8 +235,10 @@ static void only_a_release_before_0_4_0_is_refused(void **state)
 				 VOUCH_E_STATE);
 		assert_non_null(strstr(
 			error.text, "n3 runs a release of vouch before 0.4.0"));
-		assert_int_equal(collect_beside("n2", older[i], &error), VOUCH_OK);
-		assert_int_equal(collect_beside("n9", older[i], &error), VOUCH_OK);
+		assert_int_equal(collect_beside("n2", older[i], &error),
+				 VOUCH_OK);
+		assert_int_equal(collect_beside("n9", older[i], &error),
+				 VOUCH_OK);
 	}
 	for (size_t i = 0; i < VOUCH_COUNT(supported); i++)
 		assert_int_equal(collect_beside("n3", supported[i], &error),
@@ -250,8 +254,8 @@ static void release_0_4_0_finds_its_marks(void **state)
 
 	(void)state;
 	vouch__testimony_claimed(&context, 1, vouch__deadline_in(60000));
-	assert_int_equal(vouch__state_read(&trial.config, VOUCH_FILE_SEEN, &seen,
-					   VOUCH_IGNORED),
+	assert_int_equal(vouch__state_read(&trial.config, VOUCH_FILE_SEEN,
+					   &seen, VOUCH_IGNORED),
 			 VOUCH_OK);
 	assert_true(json_object_get_boolean(
 		json_object_object_get(seen, "lists_releases")));
@@ -274,7 +278,6 @@ static void only_a_primary_rebuilds_a_damaged_file(void **state)
 	notes.count = 0;
 	seen_is("{\"generation\":\"rubbish\"}");
 	agent_checks(0);
-	vouch__testimony_kept(&context, 1);
 	vouch__testimony_settled(&context, 7);
 	assert_int_equal(vouch__state_read(&trial.config, VOUCH_FILE_SEEN,
 					   &content, VOUCH_IGNORED),
@@ -336,10 +339,9 @@ static void a_missing_testimony_may_hide_an_announcement(void **state)
 {
 	(void)state;
 	assert_int_equal(announced_by_n1(NULL), INT64_MAX - 1);
-	assert_int_equal(
-		announced_by_n1(
-			"{\"granted\":{\"generation\":1,\"grants\":[],\"admits\":1}}"),
-		0);
+	assert_int_equal(announced_by_n1("{\"granted\":{\"generation\":1,"
+					 "\"grants\":[],\"admits\":1}}"),
+			 0);
 }
 
 static void a_published_announcement_is_read(void **state)

@@ -616,45 +616,22 @@ static void a_later_ring_outranks_any_number_of_live_changes(void **state)
 	assert_true(admin_epoch() > vouch__generation_floor(9));
 }
 
-static void generation_put(const char *number, const char *text)
+/* Otherwise 0.4.0 would read the amended grant as disowned. */
+static void each_raise_after_an_amendment_is_repeated(void **state)
 {
-	xmlNode *set = vouch__record_element("vouch-generation", text);
+	const char *text = NULL;
+	uint64_t raised, repeated, offset;
 
-	set_attribute("admin_epoch", number);
-	set_put(set);
-	xmlFreeDoc(set->doc);
-}
-
-/* P6-S1: that raise is all that such a release writes to disown the epoch. */
-static void a_raise_by_an_earlier_release_disowns_an_amended_epoch(void **state)
-{
 	(void)state;
 	promote();
 	assert_null(set_of(VOUCH_AMENDED_ID));
 	amend(1);
-	(void)neighbour_raise(9);
-	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
-	generation_put("1000", "1000:1000:pgsql"); /* an operator's repair */
-	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
-	generation_put("1001", "1001:1000:pgsql");
-	assert_int_equal(recorded(), VOUCH_GRANT_DISOWNED);
-	(void)neighbour_raise(9);
-	assert_int_equal(recorded(), VOUCH_GRANT_DISOWNED);
-	amend(3);
-	assert_int_equal(recorded(), VOUCH_GRANT_DISOWNED);
-}
-
-static void such_a_raise_before_the_amendment_disowns_nothing(void **state)
-{
-	xmlNode *set = vouch__record_element(VOUCH_AMENDED_ID, "1:0");
-
-	(void)state;
-	set_put(set);
-	xmlFreeDoc(set->doc);
-	generation_put("2", "2");
-	promote();
-	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
-	amend(1);
+	raised = neighbour_raise(9);
+	assert_int_equal(vouch__cib_record_find(xmlDocGetRootElement(cib),
+						VOUCH_AMENDED_ID, &text),
+			 1);
+	assert_true(vouch__pair_parse(text, &repeated, &offset));
+	assert_int_equal(repeated, raised);
 	assert_int_equal(recorded(), VOUCH_GRANT_DONE);
 }
 
@@ -860,8 +837,7 @@ int main(void)
 		TEST(a_proven_claim_outranks_earlier_rings),
 		TEST(an_administrators_number_is_raised_by_one),
 		TEST(a_later_ring_outranks_any_number_of_live_changes),
-		TEST(a_raise_by_an_earlier_release_disowns_an_amended_epoch),
-		TEST(such_a_raise_before_the_amendment_disowns_nothing),
+		TEST(each_raise_after_an_amendment_is_repeated),
 		TEST(at_the_limit_nothing_is_claimed),
 		TEST(the_same_claim_goes_on_where_it_was),
 		TEST(each_word_of_a_disowned_epoch_raises_it),

@@ -469,22 +469,20 @@ static void each_member_has_a_slot_of_its_own(void **state)
 	}
 }
 
-/* A start draws names, but not for members that know only their own. */
 static void a_start_lists_names_of_its_own(void **state)
 {
 	struct vouch_config config = config_three();
-	uint8_t plain[VOUCH_NODES_MAX] = { 0, 0, 1 };
 	struct vouch_pg_settings settings;
 	char *options, *file;
 
 	(void)state;
 	assert_int_equal(vouch__pg_settings_make(&config, "i7", &settings, NULL),
 			 VOUCH_OK);
-	assert_int_equal(vouch__pg_settings_draw(&config, plain, &settings, NULL),
+	assert_int_equal(vouch__pg_settings_draw(&config, &settings, NULL),
 			 VOUCH_OK);
 	options = vouch__pg_settings_options(&settings);
 	assert_non_null(strstr(options, "=ANY 1 (\"n1/"));
-	assert_non_null(strstr(options, ", \"n3\")"));
+	assert_non_null(strstr(options, ", \"n3/"));
 	assert_non_null(strstr(options, "'primary_slot_name=vouch_n2'"));
 	/* A copy of the directory has the file (P6-S1). */
 	file = vouch__pg_settings_file(&settings);

@@ -108,33 +108,9 @@ static void a_standby_site_restores_the_record(void **state)
 	assert_non_null(strstr(cib.sites, "\"other\":\"b\""));
 }
 
-static void an_earlier_release_finds_no_old_notice(void **state)
-{
-	struct fixture *it = *state;
-	struct vouch_site_state other = { .role = VOUCH_SITE_HOLDS };
-	char path[PATH_MAX];
-
-	a_standby_site_restores_the_record(state);
-	assert_true(VOUCH_FITS(path, "%s/site-notice", it->config.state_dir));
-	assert_int_equal(close(creat(path, 0600)), 0);
-	for (int is_earlier = 0; is_earlier <= 1; is_earlier++) {
-		other.has_branch = is_earlier ? VOUCH_UNKNOWN : VOUCH_YES;
-		assert_int_equal(
-			vouch__site_heard_keep(&it->config, &other, &it->error),
-			VOUCH_OK);
-		assert_int_equal(
-			vouch__site_notice_expire(&it->config, &it->error),
-			VOUCH_OK);
-		assert_int_equal(access(path, F_OK) != 0, is_earlier);
-	}
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(
-			an_earlier_release_finds_no_old_notice, fixture_setup,
-			fixture_teardown),
 		cmocka_unit_test_setup_teardown(
 			the_primary_site_forgets_the_other_site, fixture_setup,
 			fixture_teardown),

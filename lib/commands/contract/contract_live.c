@@ -63,9 +63,10 @@ static enum vouch_error_code releases_check(struct contract_setting *it)
 	VOUCH_TRY(VOUCH_CLUSTER(it, notes_observe, it->deadline, attributes));
 	member = vouch__unamendable_member(it->config, attributes);
 	if (member && !is_amending(it))
-		return VOUCH_FAIL(it, CONFLICT,
-				  "%s runs vouch 0.4.0 without the server module",
-				  member);
+		return VOUCH_FAIL(
+			it, CONFLICT,
+			"%s runs vouch 0.4.0 without the server module",
+			member);
 	return VOUCH_OK;
 }
 

@@ -103,15 +103,13 @@ static enum vouch_error_code version_refuse(struct setup_run *it)
 	const int major = atoi(setup_invitation_text(it, "major"));
 	char command[VOUCH_TEXT_SIZE] = "";
 
-	/* The invitation of an earlier release has no version. */
-	if (major != 0)
-		vouch__pg_install_command(bindir, major, command);
+	vouch__pg_install_command(bindir, major, command);
 	return setup_refuse(
 		it,
 		"%s uses a version of %s/postgres which is not installed on "
-		"this node. Install the same version of PostgreSQL%s%s",
-		it->holder, bindir, major ? ". Run on this node: " : "",
-		command);
+		"this node. Install the same version of PostgreSQL. Run on "
+		"this node: %s",
+		it->holder, bindir, command);
 }
 
 /* Red Hat has every version at the same path. */
@@ -402,28 +400,6 @@ static enum vouch_error_code texts_fetch(struct setup_run *it)
 				      it->holder);
 }
 
-/* The earlier release sends the configuration files in the invitation, without
- * owners and modes. Debian's postgresql.conf needs conf.d even if it is empty.
- */
-static void older_invitation_read(struct setup_run *it,
-				  struct json_object *files)
-{
-	char directory[PATH_MAX];
-
-	it->join.texts = files;
-	if (vouch__path_below(it->config->config_file, VOUCH_PG_DEBIAN) &&
-	    vouch__path_resolve(it->config->config_file, "../conf.d",
-				directory))
-		vouch__inventory_add(&it->join.primary, VOUCH_ITEM_FILE,
-				     directory, NULL, "include_dir");
-	json_object_object_foreach(files, path, text)
-	{
-		if (text && path[0] == '/')
-			vouch__inventory_add(&it->join.primary, VOUCH_ITEM_FILE,
-					     path, NULL, "include");
-	}
-}
-
 /* Without one of its TLS files this node cannot query the primary. The review
  * of the files then names the file. */
 static int lacks_tls_file(const struct setup_run *it)
@@ -437,13 +413,8 @@ static int lacks_tls_file(const struct setup_run *it)
 
 static enum vouch_error_code primary_read(struct setup_run *it)
 {
-	struct json_object *files =
-		json_object_object_get(it->invitation, "files");
-
 	items_decode(json_object_object_get(it->invitation, "needs"),
 		     &it->join.primary);
-	if (json_object_is_type(files, json_type_object))
-		older_invitation_read(it, files);
 	if (!it->invitation || lacks_tls_file(it))
 		return VOUCH_OK;
 	if (!it->join.texts)

@@ -275,7 +275,7 @@ static enum vouch_error_code invitation_make(struct setup_run *it,
 	VOUCH_PRINT(id, "%" PRIu64, it->seen.system_id);
 	text_add(json, "parameters", parameters);
 	text_add(json, "programs", it->config->bindir);
-	/* The earlier release would join without the configuration files. It
+	/* An old release would join without the configuration files. So it
 	 * refuses with "n1 runs BINDIR/postgres, which this node lacks". */
 	VOUCH_PRINT(bindir, "a newer release of vouch with %s",
 		    it->config->bindir);
@@ -502,9 +502,13 @@ enum vouch_error_code setup_invitation_fetch(struct setup_run *it,
 			from->name, again ? again : command);
 	it->invitation = json_tokener_parse(text);
 	free(text);
-	if (setup_invitation_text(it, "programs")[0] != '\0')
-		text_add(it->invitation, "bindir",
-			 setup_invitation_text(it, "programs"));
+	if (setup_invitation_text(it, "programs")[0] == '\0')
+		return setup_refuse(it,
+				    "%s runs a release of vouch before 0.4.0. "
+				    "Upgrade its cluster to 0.4.0 first",
+				    from->name);
+	text_add(it->invitation, "bindir",
+		 setup_invitation_text(it, "programs"));
 	text = strdup(setup_invitation_text(it, "parameters"));
 	it->parameters.count = 0;
 	code = vouch__parameters_parse(&it->parameters, text, &it->error);

@@ -356,8 +356,7 @@ static int systemctl(const char *verb, const char *service,
 
 enum vouch_error_code setup_boot_disable(struct setup_run *it)
 {
-	char path[PATH_MAX], service[VOUCH_NAME_SIZE],
-		line[VOUCH_NAME_SIZE + 1];
+	char path[PATH_MAX], service[VOUCH_NAME_SIZE];
 	enum vouch_error_code code = VOUCH_OK;
 
 	vouch__pg_service_lock(it->config);
@@ -371,14 +370,6 @@ enum vouch_error_code setup_boot_disable(struct setup_run *it)
 	vouch__pg_boot_service("", it->config->pgdata, service);
 	if (code != VOUCH_OK || service[0] == '\0')
 		return code;
-	/* The leave of an earlier release enables the service of this file. */
-	VOUCH_TRY(VOUCH_BUILD(path, &it->error,
-			      VOUCH_SYSCONFDIR "/%s.service-disabled",
-			      it->name));
-	VOUCH_TRY(VOUCH_BUILD(line, &it->error, "%s\n", service));
-	VOUCH_TRY(setup_root_write(
-		it, &(struct vouch_whole_file){
-			    .path = path, .text = line, .mode = 0644 }));
 	if (!systemctl("disable", service, setup_soon()))
 		return setup_refuse(it,
 				    "could not disable the service %s. Run on "

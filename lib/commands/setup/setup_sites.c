@@ -182,22 +182,16 @@ static enum vouch_error_code add_record(struct setup_run *it)
 }
 
 /* A node that does not know of the sites would be promoted without a check of
- * the other site. A standby that restarts later would surprise the
- * administrator. */
+ * the other site. */
 static int takes_part(const struct vouch_site_answer *answer)
 {
-	return answer->notice.is_sure && answer->is_of_this_run &&
-	       !answer->notice.starts_again;
+	return answer->notice.is_sure && answer->is_of_this_run;
 }
 
 static const char *why_not(const struct vouch_site_answer *answer)
 {
-	if (!answer->is_recent)
-		return answer->why.text;
-	return answer->notice.is_sure
-		       ? "the monitor operation has not restarted its standby "
-			 "yet"
-		       : "the node cannot reach the primary";
+	return answer->is_recent ? "the node cannot reach the primary"
+				 : answer->why.text;
 }
 
 static uint32_t unaware_find(struct setup_run *it)

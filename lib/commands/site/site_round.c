@@ -174,8 +174,6 @@ static void notice_begin(struct site_run *it)
 			      vouch__holds_authority(it->config, &it->local),
 		.streams = it->local.state == VOUCH_RUN_STANDBY &&
 			   it->local.receiving == VOUCH_YES,
-		.starts_again = it->local.state != VOUCH_RUN_WRITABLE &&
-				vouch__pg_may_relay(it->config) == VOUCH_NO,
 		.wishes_move = it->is_requested,
 	};
 	memcpy(notice->database, it->config->name, VOUCH_NAME_SIZE);
@@ -453,19 +451,13 @@ static void members_keep(struct site_run *it)
 		site_log(error.text);
 }
 
-/* No primary makes the nodes of a standby site witnesses. A node that saw the
- * other site's primary under an earlier release has kept its records too. */
-static void witness_become(struct site_run *it, int inherits)
+/* No primary makes the nodes of a standby site witnesses. */
+static void witness_become(struct site_run *it)
 {
-	const struct site_view *view = &it->view;
-	const uint64_t epoch = view->standing.last.epoch;
-
-	if (vouch__site_knows_last_primary(&view->facts))
-		vouch__testimony_claimed(&it->context, epoch, site_soon());
-	else if (inherits)
-		vouch__testimony_kept(&it->context, epoch);
-	else
+	if (!vouch__site_knows_last_primary(&it->view.facts))
 		return;
+	vouch__testimony_claimed(&it->context, it->view.standing.last.epoch,
+				 site_soon());
 	vouch__peer_positions_tell(&it->context, site_soon());
 }
 
@@ -473,7 +465,6 @@ static void seen_keep(struct site_run *it)
 {
 	struct site_view *view = &it->view;
 	const uint32_t primary = site_other_primary(view);
-	const int inherits = !view->seen.testifies && view->seen.primary[0];
 	struct vouch_error error = { 0 };
 
 	view->seen.testifies = 1;
@@ -492,7 +483,7 @@ static void seen_keep(struct site_run *it)
 				   &error) != VOUCH_OK))
 		site_log(error.text);
 	else if (site_follows(view) && !view->is_witness)
-		witness_become(it, inherits);
+		witness_become(it);
 	if (view->facts.newer != VOUCH_NO_NODE &&
 	    vouch__site_grants_learn(
 		    &it->context, it->config->members[view->facts.newer].name,

@@ -523,7 +523,7 @@ int detect_competing_service(struct detection *it)
 	return reported(it);
 }
 
-/* An earlier release has started the server, or systemd did not respond. */
+/* systemd did not respond when the server was started. */
 int detect_missing_scope(struct detection *it)
 {
 	const struct look *snapshot = it->snapshot;

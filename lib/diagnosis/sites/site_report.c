@@ -389,12 +389,6 @@ void site_situation_describe(const struct site_view *view,
 	}
 	if (!vouch__site_remembers(facts))
 		forgetful_describe(view, summary);
-	if (site_earlier_release(view) < none)
-		vouch__summary_also(summary, FROM,
-				    "%s runs an earlier release of vouch. "
-				    "Until it is upgraded, a confirmed loss of "
-				    "a site can lose more than it states.",
-				    name_of(view, site_earlier_release(view)));
 }
 
 static void state_text(const struct site_view *view, uint32_t node,

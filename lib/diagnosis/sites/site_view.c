@@ -101,12 +101,16 @@ static enum vouch_error_code notice_take(const struct asker *it,
 	if (it->response.notice[0] == '\0')
 		return vouch__error_set(
 			&answer->why, VOUCH_E_NOT_FOUND,
-			"the node has no record of the two sites yet, or runs "
-			"an earlier release of vouch");
+			"the node has no record of the two sites yet");
 	if (site_notice_read(&view->both, it->response.notice, &answer->notice,
 			     &answer->why) != VOUCH_OK)
 		return vouch__error_prefix(&answer->why,
 					   "the node's site notice is invalid");
+	/* Such a site names no branch, so no rule could order it (P6-S1). */
+	if (notice->state.has_branch != VOUCH_YES)
+		return vouch__error_set(&answer->why, VOUCH_E_STATE,
+					"the node runs a release of vouch "
+					"before 0.4.0. Upgrade it to 0.4.0");
 	if (strcmp(notice->database, view->both.name) != 0 ||
 	    strcmp(notice->site, site) != 0 ||
 	    strcmp(notice->node, view->both.members[it->node].name) != 0)
@@ -131,10 +135,7 @@ static void answer_take(const struct asker *it,
 		memset(notice, 0, sizeof(*notice));
 		return;
 	}
-	answer->is_of_this_run =
-		notice->state.has_branch == VOUCH_YES
-			? notice->run != 0 && notice->run == answer->run
-			: notice->at_ms >= answer->run;
+	answer->is_of_this_run = notice->run != 0 && notice->run == answer->run;
 	answer->is_recent = notice->at_ms + RECENT_MS >= it->response.now_ms &&
 			    notice->at_ms <= it->response.now_ms + RECENT_MS;
 	if (answer->is_recent)
@@ -408,17 +409,6 @@ uint32_t site_other_refusing(const struct site_view *view)
 
 	while (i < view->both.member_count &&
 	       view->answers[i].reach != VOUCH_REACH_REFUSES)
-		i++;
-	return i;
-}
-
-uint32_t site_earlier_release(const struct site_view *view)
-{
-	uint32_t i = 0;
-
-	while (i < view->both.member_count &&
-	       (!view->answers[i].has_notice ||
-		view->answers[i].notice.state.has_branch == VOUCH_YES))
 		i++;
 	return i;
 }

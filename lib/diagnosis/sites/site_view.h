@@ -15,7 +15,7 @@ struct site_seen {
 	uint64_t confirmed; /* the epoch of which this node saw that it is ceded
 			       for good */
 	uint32_t access; /* a checksum of what was written into pg_hba.conf */
-	int testifies;	 /* 0: a release without rule 763 wrote the file */
+	int testifies;	 /* 1: release 0.4.0 would otherwise become a witness */
 };
 
 struct site_view {
@@ -68,8 +68,6 @@ uint32_t site_furthest(const struct site_view *view, int of_other);
 uint32_t site_seal_reporter(const struct site_view *view);
 /* A node of the other site whose server runs, and answers no query. */
 uint32_t site_other_refusing(const struct site_view *view);
-/* A node of either site that runs an earlier release. */
-uint32_t site_earlier_release(const struct site_view *view);
 int site_is_requested_there(const struct site_view *view);
 uint32_t site_others_answering(const struct site_view *view);
 /* Returns how much of the primary's WAL the node has not received, or -1 if

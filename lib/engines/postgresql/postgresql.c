@@ -111,7 +111,6 @@ static const struct vouch_engine postgresql = {
 	.heard = vouch__pg_heard,
 	.hears = vouch__pg_hears,
 	.receives = vouch__pg_receives,
-	.draws_names = vouch__pg_draws_names,
 	.held_observe = vouch__pg_held_observe,
 	.replay_release = vouch__pg_replay_release,
 	.is_delayed = vouch__pg_is_delayed,

@@ -33,8 +33,7 @@ uint64_t vouch__lost_epoch(const struct vouch_config *config)
 							     : UINT64_MAX;
 }
 
-/* An earlier release ignores the record, and may have followed that node
- * again. */
+/* The record counts only while the standby does not follow that node. */
 struct vouch_disconnection
 vouch__disconnection_own(const struct vouch_context *context)
 {

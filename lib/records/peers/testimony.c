@@ -477,17 +477,6 @@ void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 	seen_store(context, &seen);
 }
 
-void vouch__testimony_kept(struct vouch_context *context, uint64_t epoch)
-{
-	struct seen seen;
-
-	seen_load(context->config, &seen);
-	if (seen.witnessed != 0)
-		return;
-	seen.witnessed = epoch;
-	seen_store(context, &seen);
-}
-
 void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted)
 {
 	struct seen seen;

@@ -69,8 +69,6 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
  * the newest. */
 void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 			      struct vouch_deadline deadline);
-/* The same for a node whose Pacemaker may have been restarted since. */
-void vouch__testimony_kept(struct vouch_context *context, uint64_t epoch);
 /* This node is known to lack no grant up to that generation of the CIB. */
 void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted);
 

@@ -37,8 +37,7 @@ int vouch__site_request(const struct vouch_site_branch *branch, int by_seal,
 struct vouch_site_branch
 vouch__site_branch_after(const struct vouch_sites_facts *facts, int by_seal)
 {
-	/* A site of an earlier release reports the first branch once it is
-	 * upgraded. */
+	/* The file of a seal may predate branches. */
 	const int has_branch = facts->sealer.has_branch == VOUCH_YES;
 	const uint64_t named = has_branch ? facts->sealer.branch.id : 0;
 	const uint64_t id = has_branch ? named : facts->own.branch.id;
@@ -127,14 +126,10 @@ static enum vouch_answer answer_of(int is_so)
 	return is_so ? VOUCH_YES : VOUCH_NO;
 }
 
-/* Of one epoch, a node that has been upgraded reports more. */
 void vouch__site_hear(struct vouch_sites_facts *facts,
 		      const struct vouch_site_state *state)
 {
-	if (state->epoch < facts->other.epoch ||
-	    (state->epoch == facts->other.epoch &&
-	     state->has_branch != VOUCH_YES &&
-	     facts->other.has_branch == VOUCH_YES))
+	if (state->epoch < facts->other.epoch)
 		return;
 	facts->other = *state;
 	if (state->role == VOUCH_SITE_TAKES)
@@ -165,14 +160,11 @@ int vouch__site_may_echo(const struct vouch_sites_facts *facts,
 	       facts->own.epoch >= facts->own.branch.since;
 }
 
-/* An earlier release echoes nothing, so its own clock has to do. */
 static int is_fresh(const struct vouch_site_answer *answer, const char *node,
 		    uint64_t run)
 {
 	char echo[2 * VOUCH_NAME_SIZE];
 
-	if (answer->notice.state.has_branch != VOUCH_YES)
-		return answer->is_of_this_run && answer->is_recent;
 	return run != 0 && echo_write(node, run, echo, sizeof(echo)) &&
 	       strstr(answer->notice.reached, echo) != NULL;
 }
@@ -207,8 +199,7 @@ void vouch__site_peer_add(struct vouch_sites_facts *facts,
 {
 	const struct vouch_site_notice *notice = &answer->notice;
 	struct vouch_site_peer *peer = &facts->peers[facts->peer_count++];
-	const int confirms =
-		notice->is_confirming || notice->state.role == VOUCH_SITE_TAKES;
+	const int confirms = notice->is_confirming;
 	struct vouch_site_state state = notice->state;
 
 	*peer = (struct vouch_site_peer){ .reach = answer->reach };
@@ -328,7 +319,6 @@ VOUCH_TABLE(vouch__site_notice_shape, vouch_site_notice,
 	OPTIONAL(is_primary, "primary", BOOL),
 	OPTIONAL(source, "source", NAME),
 	OPTIONAL(streams, "streams", BOOL),
-	OPTIONAL(starts_again, "starts_again", BOOL),
 	OPTIONAL(wishes_move, "wishes_move", BOOL),
 	OPTIONAL(ready_for, "ready_for", U64),
 	OPTIONAL(hindrance, "hindrance", NAME),

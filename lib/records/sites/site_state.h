@@ -62,7 +62,6 @@ struct vouch_site_notice {
 	char source[VOUCH_NAME_SIZE]; /* whom it streams from, if not from its
 					 own primary */
 	int streams;
-	int starts_again; /* its standby has yet to, once */
 
 	int wishes_move;    /* an operator at its site has requested it */
 	uint64_t ready_for; /* the other site's epoch that it would take over
@@ -91,7 +90,7 @@ extern const struct vouch_shape vouch__site_notice_shape;
 	VOUCH_SITE_FIELD(s, f.named, "named"),                                 \
 	VOUCH_SITE_FIELD(s, f.named_epoch, "named_epoch"),                     \
 	VOUCH_SITE_FIELD(s, f.since, "since")
-/* All but the role and the epoch, which an earlier release has too. */
+/* All but the role and the epoch, which every stored state has. */
 #define VOUCH_SITE_STATE_FIELDS(s, f)                                          \
 	VOUCH_SITE_ENUM(s, f.cession, "cession", site_cession),                \
 	VOUCH_SITE_FIELD(s, f.held, "held"),                                   \
@@ -109,8 +108,7 @@ struct vouch_site_answer {
 	uint64_t run;
 	int has_notice;	    /* that is well signed; else it is all zero */
 	int is_of_this_run; /* written since its server started */
-	/* By its own clock, a monitor wrote it lately. That is for people, and
-	 * for the notices of an earlier release. */
+	/* By its own clock, a monitor wrote it lately. That is for people. */
 	int is_recent;
 	struct vouch_site_notice notice;
 	struct vouch_error why; /* there is no answer, or no notice */

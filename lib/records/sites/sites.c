@@ -373,26 +373,6 @@ vouch__site_heard_keep(const struct vouch_config *config,
 				  &heard, error);
 }
 
-enum vouch_error_code
-vouch__site_notice_expire(const struct vouch_config *config,
-			  struct vouch_error *error)
-{
-	const char *name = vouch__state_files[VOUCH_FILE_SITE_NOTICE].name;
-	char path[PATH_MAX];
-	struct heard heard;
-
-	/* Without these records, no site of an earlier release is known. */
-	if (heard_read(config, &heard, VOUCH_IGNORED) != VOUCH_OK ||
-	    heard.state.role == VOUCH_SITE_UNKNOWN ||
-	    heard.state.has_branch == VOUCH_YES)
-		return VOUCH_OK;
-	VOUCH_TRY(VOUCH_BUILD(path, error, "%s/%s", config->state_dir, name));
-	return unlink(path) == 0 || errno == ENOENT
-		       ? VOUCH_OK
-		       : vouch__state_failed(config, name, "could not remove",
-					     error);
-}
-
 void vouch__site_facts_begin(const struct vouch_site_standing *standing,
 			     struct vouch_sites_facts *facts)
 {

@@ -100,11 +100,6 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__site_heard_keep(const struct vouch_config *config,
 		       const struct vouch_site_state *other,
 		       struct vouch_error *error);
-/* Before a start. A site of an earlier release would take an outdated seal from
- * the notice of the server's previous run (P6-S1). */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__site_notice_expire(const struct vouch_config *config,
-			  struct vouch_error *error);
 
 /*
  * A site that was off may have been replaced meanwhile. So a node is sure that

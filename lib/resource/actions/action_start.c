@@ -49,10 +49,8 @@ void step_old_history_report(struct agent_run *run)
  * of an earlier start no longer counts. */
 void agent_start_observe(struct agent_run *run)
 {
-	run->code = vouch__site_notice_expire(run->config, &run->error);
-	if (run->code == VOUCH_OK)
-		run->code = vouch__stopped_end(
-			run->context, run->agent->deadline, &run->error);
+	run->code = vouch__stopped_end(run->context, run->agent->deadline,
+				       &run->error);
 	if (run->code == VOUCH_OK)
 		run->state = agent_state_observe(run);
 	if (run->state == AGENT_HELD)
@@ -278,33 +276,6 @@ void step_settings_restart(struct agent_run *run)
 			       "be restarted with the new contract"
 			     : "this standby was not started by its agent, and "
 			       "will be restarted with the required settings");
-		restart_try(run);
-	}
-	run->agent->engine->turn_release(turn);
-}
-
-/* The server was started before it had to stream from a standby. */
-int fact_cannot_cascade(const struct agent_run *run)
-{
-	return !run->agent->guards && vouch__relay_is_wanted(run->config) &&
-	       run->agent->engine->may_relay(run->config) == VOUCH_NO;
-}
-
-/* During another standby's turn, the next monitor retries. */
-void step_cascade_restart(struct agent_run *run)
-{
-	char holder[VOUCH_NAME_SIZE];
-	void *turn;
-
-	run->is_void = !agent_records_open(run);
-	if (run->is_void)
-		return;
-	(void)vouch__contract_lags(run->context, holder);
-	if (turn_wait(run->agent, holder, &turn, VOUCH_IGNORED) !=
-	    VOUCH_E_BUSY) {
-		agent_run_recover(run, VOUCH_RECOVERY_RESTARTS,
-				  "this standby will be restarted, so that it "
-				  "can stream from another standby");
 		restart_try(run);
 	}
 	run->agent->engine->turn_release(turn);

@@ -86,7 +86,6 @@
 	/* the other members */ \
 	IS(has_just_lost, run->has_just_lost) \
 	IS(is_comparing, run->is_comparing) \
-	FACT(cannot_cascade) \
 	FACT(is_prepared) \
 	FACT(isolation_is_long) \
 	FACT(sees_primary) \

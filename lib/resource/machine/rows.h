@@ -94,7 +94,6 @@ ROW(333, MONITORS, PRIMARY, ALWAYS, primary_report, SAME, END)
 
 /* --- monitors: a standby and its primary --- */
 
-ROW(340, MONITOR, STANDBYS, IF(-has_just_lost, cannot_cascade), cascade_restart, IN_RECOVERY | HELD, END)
 RUN(MONITOR, STANDBYS, standby_maintain)
 LOG(347, MONITOR, STANDBY, IF(has_followed, has_active_module, contract_is_outdated), contract_adopt, SAME, NEXT,
     "the contract has changed, so this standby applies the new contract without a restart (P6-S1)")

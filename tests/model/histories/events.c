@@ -25,7 +25,7 @@
 	X(LEAVE, 4, "vouch leave on n%d")                                      \
 	X(SETUP, 12, "vouch is set up on n%d")                                 \
 	X(JOIN, 6, "vouch join or rejoin on n%d")                              \
-	X(ACCEPT_LOSS, 8, "vouch accept-loss on n%d")                           \
+	X(ACCEPT_LOSS, 8, "vouch accept-loss on n%d")                          \
 	X(UPGRADE, 8, "vouch upgrade-postgresql on n%d")                       \
 	X(BACK, 3, "vouch upgrade-postgresql back on n%d")                     \
 	X(ACCEPT, 2, "vouch upgrade-postgresql accept on n%d")

@@ -101,10 +101,6 @@ void server_start(struct world *w, struct node *node)
 	if (!node->on || node->run || !is_quorate(site) || !site->has_data)
 		return;
 	node->run = clock_of(w, node);
-	/* As vouch__site_notice_expire(). */
-	if (node->listing.state == PAIRED && node->heard.role &&
-	    node->heard.has_branch != VOUCH_YES)
-		memset(&node->notice, 0, sizeof(node->notice));
 	if (node->listing.state != PAIRED)
 		listing_share(w, node);
 	if (!node->sure)

@@ -86,9 +86,6 @@ int site_join(struct world *w, struct node *node, int rebuilds, int steps)
 	RUNS(node, "join");
 	site->head = first->head;
 	site->accepted = first->accepted;
-	if (!site->cib.grants && site->is_earlier)
-		grant_add(site, 1, NOBODY, VOUCH_GRANT_OPEN,
-			  VOUCH_CEDED_AT_JOIN);
 	if (!site->cib.grants && !follow(w, node, NULL, VOUCH_KIND_SITE_JOIN,
 					 VOUCH_CEDED_AT_JOIN, steps))
 		return 1;
@@ -167,10 +164,8 @@ int site_take(struct world *w, struct node *node, int file, int steps)
 	if (!seal->seal.epoch || !command_begin(w, node, &view))
 		return 0;
 	SHOW("on %s: vouch site take FILE%d", NAME(node), file);
-	if (OWN(node)->is_earlier)
-		earlier_take(w, node, &view, seal, steps);
-	else if (settle(w, node, &view, steps) &&
-		 take(w, node, &view, seal, steps) && steps == WHOLE)
+	if (settle(w, node, &view, steps) &&
+	    take(w, node, &view, seal, steps) && steps == WHOLE)
 		notice_put(w, node, &view);
 	return 1;
 }
@@ -179,8 +174,6 @@ static uint64_t loss_ask(struct world *w, struct node *node,
 			 const struct view *view,
 			 struct vouch_site_branch branch)
 {
-	if (OWN(node)->is_earlier)
-		return (uint64_t)earlier_may_lose(w, node, view);
 	facts_of(w, node, view)->confirmed = branch;
 	return claim(w, node, VOUCH_KIND_SITE_LOSS);
 }
@@ -198,8 +191,7 @@ int site_lost(struct world *w, struct node *node)
 	facts = facts_of(w, node, &view);
 	if (facts->own.role == VOUCH_SITE_HOLDS &&
 	    (node->sure || facts->sure_nearby == VOUCH_YES) &&
-	    (site->is_earlier || (!vouch__site_is_disputed(facts) &&
-				  !vouch__site_is_replaced(facts))))
+	    !vouch__site_is_disputed(facts) && !vouch__site_is_replaced(facts))
 		return 0;
 	/* The operator does not give up the commits of an offline node. */
 	if (site->keepers && !vouch__site_remembers(facts))
@@ -215,15 +207,13 @@ int site_lost(struct world *w, struct node *node)
 				  .intent = w->tick,
 				  .epoch = standing_of(w, node)->state.epoch,
 				  .branch = branch };
-	if (!site->is_earlier) {
-		site->cib.confirming = node->index;
-		site->cib.intent = w->tick;
-		site->cib.move_epoch = 0;
-		takeovers_journal(site, node);
-		site->cib.after = site->lost.epoch;
-		generation_raise(site, 0);
-		site->cib.begun = site->generation;
-	}
+	site->cib.confirming = node->index;
+	site->cib.intent = w->tick;
+	site->cib.move_epoch = 0;
+	takeovers_journal(site, node);
+	site->cib.after = site->lost.epoch;
+	generation_raise(site, 0);
+	site->cib.begun = site->generation;
 	return 1;
 }
 
@@ -231,12 +221,8 @@ int site_lost(struct world *w, struct node *node)
  * on runs a server at the end of the line, the command has to judge. */
 static int is_in_sight(struct world *w, const struct node *node)
 {
-	const int is_blind =
-		OWN(node)->is_earlier && !SEEDED(BUG_EARLIER_RELEASE);
-
 	EACH_NODE (far, OTHER(node))
-		if (far->on &&
-		    (w->is_cut || !far->run || (far->refuses && is_blind)))
+		if (far->on && (w->is_cut || !far->run))
 			return 0;
 	return 1;
 }
@@ -252,21 +238,14 @@ static void lost_claim(struct world *w, struct node *node, int steps)
 	if (!branch.since || steps < 1 ||
 	    !vouch__site_request(&branch, 0, request))
 		return;
-	/* The manual of 41c62962 has the operator delete the files. */
-	if (OTHER(node)->is_earlier && !SEEDED(BUG_EARLIER_RELEASE))
-		memset(w->files[node->site], 0, sizeof(w->files[0]));
-	if (holds && (site->is_earlier || SEEDED(BUG_ORDER_BY_NUMBER))) {
+	if (holds && SEEDED(BUG_ORDER_BY_NUMBER)) {
 		oracle_confirmed(w, node, 0);
 		node->sure = 1;
 		return;
 	}
-	if (site->is_earlier || (SEEDED(BUG_LOWER_EPOCH) && !holds))
+	if (SEEDED(BUG_LOWER_EPOCH) && !holds)
 		branch.since = earlier_loss_epoch(w, node);
 	oracle_confirmed(w, node, holds ? 0 : branch.since);
-	if (site->is_earlier) {
-		earlier_take(w, node, &site->lost.view, NULL, steps);
-		return;
-	}
 	site->taken = site->is_removed ? branch.since : 0;
 	arrive(w, node, request, claim_first_epoch(), branch.since, steps);
 	if (steps > 2)
@@ -279,9 +258,8 @@ static void lost_claim(struct world *w, struct node *node, int steps)
 
 static int is_prompt_on_record(const struct site *site)
 {
-	return site->is_earlier ||
-	       (!is_revived(site) && site->cib.confirming == site->lost.node &&
-		site->cib.intent == site->lost.intent);
+	return !is_revived(site) && site->cib.confirming == site->lost.node &&
+	       site->cib.intent == site->lost.intent;
 }
 
 int site_lost_next(struct world *w, struct site *site, int steps)
@@ -310,13 +288,11 @@ int site_lost_next(struct world *w, struct site *site, int steps)
 		view_take(w, node, &lost->view);
 		notice_put(w, node, &lost->view);
 		/* The command waits for the echoes of its question. */
-		if (!site->is_earlier && !lost->is_truthful && steps == WHOLE)
+		if (!lost->is_truthful && steps == WHOLE)
 			rounds_run(w, OTHER(node));
 		view_take(w, node, &lost->view);
 		lost->view.intent = site->cib.intent;
 		lost->view.doubted = site->doubted;
-		if (site->is_earlier && role_of(w, node) == VOUCH_SITE_FOLLOWS)
-			node->notice.state.role = VOUCH_SITE_TAKES;
 		lost->accepts =
 			lost->is_truthful ? lost->accepts : w->acknowledged;
 		lost->stage = CHECKED;

@@ -26,8 +26,6 @@ enum event {
 	SERVER_STOP,
 	CUT,
 	REFUSE,
-	UPGRADE,
-	/* These are outside the promise while a site runs 41c62962. */
 	KILL,
 	SLOW_ROUND,
 	CLOCK,
@@ -44,15 +42,9 @@ static const uint8_t weights[EVENTS] = {
 	[ADD] = 2,	[JOIN] = 2,	   [LOST_NEXT] = 12, [SITE_OFF] = 3,
 	[LOST] = 8,	[MOVE] = 2,	   [SEAL] = 3,	     [TAKE] = 3,
 	[NODE_OFF] = 3, [SERVER_STOP] = 2, [CUT] = 1,	     [REFUSE] = 1,
-	[UPGRADE] = 1,	[KILL] = 2,	   [SLOW_ROUND] = 4, [CLOCK] = 1,
-	[CIB_SAVE] = 1, [CIB_PUSH] = 1,	   [REMOVE] = 1,     [REINSTALL] = 4,
+	[KILL] = 2,	[SLOW_ROUND] = 4,  [CLOCK] = 1,	     [CIB_SAVE] = 1,
+	[CIB_PUSH] = 1, [REMOVE] = 1,	   [REINSTALL] = 4,
 };
-
-static int is_mixed(const struct world *w)
-{
-	return !SEEDED(BUG_EARLIER_RELEASE) &&
-	       (w->sites[0].is_earlier || w->sites[1].is_earlier);
-}
 
 /* In a hard history, commands and promotions are slow, so that faults happen
  * in the middle of a take-over. */
@@ -272,14 +264,6 @@ static int fault(struct world *w, struct node *node, struct step step)
 	} else if (step.kind == CIB_PUSH && site->has_data &&
 		   is_quorate(site)) {
 		return cib_push(w, site, step.c == 0);
-	} else if (step.kind == UPGRADE && is_mixed(w) && site->is_earlier &&
-		   !w->is_unsettled && site->nodes[0].run &&
-		   site->nodes[1].run && site->nodes[2].run) {
-		site->is_earlier = 0;
-		EACH_NODE (each, site)
-			each->standing_key[2] = UINT64_MAX;
-		SHOW("site %c is upgraded", 'a' + node->site);
-		rounds_run(w, site);
 	} else {
 		return 0;
 	}
@@ -290,13 +274,13 @@ static int lost(struct world *w, struct node *node, struct step step)
 {
 	if (!site_lost(w, node))
 		return 0;
-	if (w->is_hard && step.c == 1 && !is_mixed(w)) {
+	if (w->is_hard && step.c == 1) {
 		/* The command stalls just before its claim. */
 		site_lost_next(w, OWN(node), WHOLE);
 		site_lost_next(w, OWN(node), WHOLE);
 		return 1;
 	}
-	while ((step.c || is_mixed(w)) && site_lost_next(w, OWN(node), step.b))
+	while (step.c && site_lost_next(w, OWN(node), step.b))
 		continue;
 	return 1;
 }
@@ -356,8 +340,7 @@ static int happen(struct world *w, struct node *node, struct step step)
 		return site_add(w, node, step.b);
 	case JOIN:
 		return site_join(w, node,
-				 step.c == 0 && (w->enabled >> REMOVE & 1) &&
-					 !is_mixed(w),
+				 step.c == 0 && (w->enabled >> REMOVE & 1),
 				 step.b);
 	case REMOVE:
 		return site_remove(w, node);
@@ -382,11 +365,6 @@ static int apply(void *state, struct step step)
 {
 	struct world *w = state;
 
-	if (is_mixed(w) &&
-	    (step.kind >= KILL ||
-	     (w->is_unsettled && step.kind >= LOST && step.kind <= TAKE)))
-		return 0;
-	step.b = is_mixed(w) ? WHOLE : step.b;
 	w->tick++;
 	if (!happen(w, &w->sites[step.a / NODES].nodes[step.a % NODES], step)) {
 		w->tick--;
@@ -397,13 +375,9 @@ static int apply(void *state, struct step step)
 	     step.kind == ADD || step.kind == JOIN || step.kind == LOST_NEXT ||
 	     step.kind == LOST || step.kind == SEAL || step.kind == TAKE))
 		SHOW("    (killed after %d durable steps)", step.b);
-	for (int s = 0; s < 4 && is_mixed(w); s++)
-		rounds_run(w, &w->sites[s & 1]);
 	for (int s = 0; s < 2; s++) {
-		struct site *site = &w->sites[s], *other = &w->sites[!s];
+		struct site *site = &w->sites[s];
 
-		if (site->primary != NOBODY && other->head == site->head)
-			w->is_unsettled = 0;
 		EACH_NODE (node, site)
 			if (site->primary == NOBODY && is_active(w, node) &&
 			    (node->sure || node->listing.state != REMOVED) &&
@@ -417,7 +391,6 @@ static int apply(void *state, struct step step)
 static void begin(void *state, uint64_t *seed)
 {
 	struct world *w = state;
-	const uint32_t release = driver_random(seed, 12);
 	const int shows = driver_shows;
 
 	w->enabled = driver_random(seed, 1u << EVENTS) | ((1u << SITE_OFF) - 1);
@@ -439,9 +412,6 @@ static void begin(void *state, uint64_t *seed)
 		struct site *site = &w->sites[s];
 
 		site->primary = site->cib.confirming = NOBODY;
-		site->is_earlier = release == s || SEEDED(BUG_EARLIER_RELEASE);
-		if (site->is_earlier)
-			SHOW("site %c runs 41c62962", 'a' + s);
 		for (uint8_t i = 0; i < NODES; i++)
 			site->nodes[i] =
 				(struct node){ .site = s, .index = i, .on = 1 };
@@ -475,7 +445,6 @@ int main(int argc, char **argv)
 		[BUG_REFUSED_IS_OFF] = "refused-login-is-off",
 		[BUG_WALL_CLOCK] = "sure-by-wall-clock",
 		[BUG_LOWER_EPOCH] = "second-take-over-lower",
-		[BUG_EARLIER_RELEASE] = "both-sites-41c62962",
 		[BUG_CLAIM_WITHOUT_PROMPT] = "claim-without-its-prompt",
 		[BUG_TAKE_OVER_NOT_RAISED] = "take-over-keeps-admin-epoch",
 		[BUG_PUSH_REVIVES] = "push-revives-confirmation",

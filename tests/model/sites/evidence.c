@@ -60,11 +60,6 @@ const struct standing *standing_of(struct world *w, struct node *node)
 				: VOUCH_NO_NODE,
 		strcmp(real.last.request_id, VOUCH_CEDED_BY_FILE) == 0
 	};
-	if (site->is_earlier)
-		node->standing.state =
-			(struct vouch_site_state){ .role = real.role,
-						   .epoch = real.epoch,
-						   .held = real.held.epoch };
 	return &node->standing;
 }
 
@@ -179,10 +174,7 @@ struct vouch_sites_facts *facts_of(struct world *w, struct node *node,
 	    node->heard_added == node->listing.added)
 		facts->other = node->heard;
 	facts->witnesses.members = NODES;
-	/* 41c62962 asks for no witnesses. */
-	if (OWN(node)->is_earlier)
-		facts->witnesses.uninterrupted = VOUCH_YES;
-	else if (view)
+	if (view)
 		witnesses_show(OWN(node), node, facts);
 	if (view)
 		answers_show(w, node, view, facts);
@@ -460,17 +452,9 @@ static void wal_show(struct world *w, struct node *node)
 /* Returns the epoch for which this node would be promoted now, or 0. */
 uint64_t promotion_ask(struct world *w, struct node *node)
 {
-	const int is_earlier = OWN(node)->is_earlier,
-		  is_paired = node->listing.state == PAIRED;
-
-	if (is_earlier && is_paired && !node->sure) {
-		driver_decided(VOUCH_RULE_CLASS);
-		return 0;
-	}
 	facts_of(w, node, NULL)->condition =
-		is_paired ? VOUCH_PRESENT : VOUCH_ABSENT;
-	cluster_show(w, node,
-		     is_earlier ? VOUCH_KIND_UNSTATED : VOUCH_KIND_PROMOTION);
+		node->listing.state == PAIRED ? VOUCH_PRESENT : VOUCH_ABSENT;
+	cluster_show(w, node, VOUCH_KIND_PROMOTION);
 	grants_show(w, node);
 	wal_show(w, node);
 	return decide();

@@ -32,10 +32,8 @@ void oracle_confirmed(struct world *w, struct node *node, uint64_t epoch)
 			far->reported_confirmations < site->confirmations;
 	site->confirmations++;
 	w->is_ambiguous |=
-		site->is_earlier ||
 		node->reported_confirmations < OTHER(node)->confirmations;
-	w->is_unsettled = 1;
-	if (epoch && epoch <= node->reported_epoch && !site->is_earlier &&
+	if (epoch && epoch <= node->reported_epoch &&
 	    node->heard_added == node->listing.added)
 		driver_found(FOUND_MISNAMED,
 			     "%s takes over with epoch %llu, and has heard of "

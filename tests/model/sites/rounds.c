@@ -31,8 +31,6 @@ void listing_write(struct world *w, struct node *node, struct listing listing)
 				: listing.serial;
 	if (reported->branch.since > listing.branch.since)
 		listing.branch = reported->branch;
-	if (OWN(node)->is_earlier)
-		listing = (struct listing){ .state = listing.state };
 	*reported = listing;
 	OWN(node)->cib_epoch++;
 	copy_write(node, listing);
@@ -73,7 +71,7 @@ void branch_share(struct world *w, struct node *node)
 {
 	const struct standing *standing;
 
-	if (OWN(node)->is_earlier || node->listing.state != PAIRED)
+	if (node->listing.state != PAIRED)
 		return;
 	listing_share(w, node);
 	standing = standing_of(w, node);
@@ -94,7 +92,7 @@ static void ask(const struct world *w, const struct node *asker,
 	if (!node->run || (is_far && w->is_cut))
 		return;
 	if (is_far && (node->refuses || node->listing.state != PAIRED)) {
-		if (!SEEDED(BUG_REFUSED_IS_OFF) && !OWN(asker)->is_earlier)
+		if (!SEEDED(BUG_REFUSED_IS_OFF))
 			answer->reach = VOUCH_REACH_REFUSES;
 		return;
 	}
@@ -103,15 +101,10 @@ static void ask(const struct world *w, const struct node *asker,
 	answer->run = node->run;
 	answer->recent =
 		notice->at + RECENT_MS >= now && notice->at <= now + RECENT_MS;
-	if (OWN(asker)->is_earlier && !answer->recent)
-		return;
 	answer->notice = *notice;
 	answer->notice.requests_move &= answer->recent;
-	answer->current = notice->state.has_branch == VOUCH_YES &&
-					  !OWN(asker)->is_earlier &&
-					  !SEEDED(BUG_WALL_CLOCK)
-				  ? notice->run == node->run
-				  : notice->at >= node->run;
+	answer->current = SEEDED(BUG_WALL_CLOCK) ? notice->at >= node->run
+						 : notice->run == node->run;
 }
 
 int is_revived(const struct site *site)
@@ -123,7 +116,7 @@ int is_revived(const struct site *site)
 /* As vouch__pacemaker_site_request(). */
 static void request_settle(struct site *site, const struct node *node)
 {
-	if (site->is_earlier || node->listing.state != PAIRED)
+	if (node->listing.state != PAIRED)
 		return;
 	if (site->since && site->since == site->generation)
 		generation_raise(site, 0);
@@ -198,7 +191,7 @@ struct notice *notice_put(struct world *w, struct node *node,
 		.state = standing->state,
 		.at = clock_of(w, node),
 		.run = near[node->index].run,
-		.wal_epoch = site->is_earlier ? 0 : node->wal_epoch,
+		.wal_epoch = node->wal_epoch,
 		.sure = node->sure,
 		.confirming = site->cib.confirming != NOBODY,
 		.primary = (uint8_t)is_primary(w, node),
@@ -209,10 +202,6 @@ struct notice *notice_put(struct world *w, struct node *node,
 		.generation = node->generation,
 		.confirmations = site->keepers ? 0 : site->confirmations,
 	};
-	if (site->is_earlier) {
-		notice->state.held = 0;
-		return notice;
-	}
 	if (notice->confirming && notice->state.role == VOUCH_SITE_FOLLOWS)
 		notice->state.role = VOUCH_SITE_TAKES;
 	if (vouch__site_may_echo(facts_of(w, node, view), notice->confirming))
@@ -256,14 +245,11 @@ int follow(struct world *w, struct node *node, const struct view *view,
 void leave(struct world *w, struct node *node, const struct view *view,
 	   const char *request, int steps)
 {
-	if (!OWN(node)->is_earlier && !may_cede(w, node, view))
+	if (!may_cede(w, node, view))
 		return;
 	SHOW("    %s is demoted, and seals its WAL", NAME(node));
 	primary_seal(w, OWN(node));
-	if (OWN(node)->is_earlier)
-		earlier_cede(w, node, request, steps - 1);
-	else
-		follow(w, node, NULL, VOUCH_KIND_SITE_CEDE, request, steps - 1);
+	follow(w, node, NULL, VOUCH_KIND_SITE_CEDE, request, steps - 1);
 }
 
 void takeovers_journal(struct site *site, struct node *node)
@@ -279,10 +265,8 @@ void takeovers_journal(struct site *site, struct node *node)
 
 void prompt_remove(struct site *site, struct node *node)
 {
-	if (!site->is_earlier) {
-		generation_raise(site, 0);
-		takeovers_journal(site, node);
-	}
+	generation_raise(site, 0);
+	takeovers_journal(site, node);
 	site->cib.confirming = NOBODY;
 }
 
@@ -345,7 +329,7 @@ static void put_back(struct world *w, struct node *node,
 	const uint64_t before = site->cib.grants;
 
 	if (facts_of(w, node, view)->own.role != VOUCH_SITE_FOLLOWS ||
-	    (!site->is_earlier && !claim(w, node, VOUCH_KIND_SITE_JOIN)))
+	    !claim(w, node, VOUCH_KIND_SITE_JOIN))
 		return;
 
 	if (standing_of(w, node)->in_cluster < last)
@@ -363,15 +347,13 @@ int seal_add(struct world *w, struct node *node, const struct view *view)
 {
 	const struct vouch_sites_facts *facts = facts_of(w, node, view);
 	struct site *site = OWN(node);
-	const struct seal seal =
-		site->cib.seal.epoch < facts->own.held && !site->is_earlier
-			? node->seal
-			: site->cib.seal;
+	const struct seal seal = site->cib.seal.epoch < facts->own.held
+					 ? node->seal
+					 : site->cib.seal;
 
 	if (site->primary != NOBODY || seal.epoch != facts->own.held ||
-	    seal.node != facts->holder ||
-	    (!site->is_earlier && (!vouch__site_seal_is_open(facts) ||
-				   !vouch__site_knows_last_primary(facts))))
+	    seal.node != facts->holder || !vouch__site_seal_is_open(facts) ||
+	    !vouch__site_knows_last_primary(facts))
 		return 0;
 	for (int i = 0; i < site->grant_count; i++)
 		if (site->grants[i].epoch == standing_of(w, node)->last &&
@@ -404,7 +386,7 @@ void arrive(struct world *w, struct node *node, const char *request,
 		site->grants[site->grant_count - 1].follows =
 			follows ? first : before.followed;
 	}
-	if (!site->is_earlier && !SEEDED(BUG_TAKE_OVER_NOT_RAISED))
+	if (!SEEDED(BUG_TAKE_OVER_NOT_RAISED))
 		generation_raise(site, 0);
 	node->journal |= steps > 1 ? grants : 0;
 	if (follows && steps > 1)
@@ -609,9 +591,7 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 		    node->reported_epoch)
 			node->reported_epoch =
 				view->of[!node->site][i].notice.state.epoch;
-	if (site->is_earlier)
-		earlier_round(w, node, view, steps);
-	else if (settle(w, node, view, steps))
+	if (settle(w, node, view, steps))
 		move_on(w, node, view, steps);
 	if (asking != NOBODY &&
 	    (asking == node->index ? site->lost.stage == NO_COMMAND ||
@@ -627,7 +607,7 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 	if (site->primary != NOBODY || (facts->own.role == VOUCH_SITE_FOLLOWS &&
 					vouch__site_knows_last_primary(facts)))
 		node->is_witness = node->uninterrupted = 1;
-	if (!site->is_earlier && newer != VOUCH_NO_NODE)
+	if (newer != VOUCH_NO_NODE)
 		grants_learn(w, node, &site->nodes[newer]);
 	/* The monitor journals what the CIB has. Old grants are dropped. */
 	journal_follow(site, node, site->cib.grants);

@@ -17,7 +17,6 @@ enum bug {
 	BUG_REFUSED_IS_OFF,
 	BUG_WALL_CLOCK,
 	BUG_LOWER_EPOCH,
-	BUG_EARLIER_RELEASE,
 	BUG_CLAIM_WITHOUT_PROMPT,
 	BUG_TAKE_OVER_NOT_RAISED,
 	BUG_PUSH_REVIVES,
@@ -135,7 +134,6 @@ struct command {
 struct site {
 	struct node nodes[NODES];
 	uint8_t head, primary, grant_count;
-	uint8_t is_earlier; /* it runs 41c62962 */
 	uint8_t has_data, is_removed;
 	/* Each claim raises the generation. An older CIB may lack those up to
 	 * `doubted`. */
@@ -165,7 +163,7 @@ struct world {
 	uint8_t kept;	  /* the site that an operator prefers in the end */
 	uint8_t is_hard;  /* see weight_of() */
 	uint8_t is_race;  /* see race() */
-	uint8_t is_ambiguous, was_pushed, is_contradicted, is_unsettled;
+	uint8_t is_ambiguous, was_pushed, is_contradicted;
 };
 
 #define OWN(n) (&w->sites[(n)->site])
@@ -245,18 +243,11 @@ int site_lost(struct world *w, struct node *node);
 int site_lost_next(struct world *w, struct site *site, int steps);
 int stream(struct world *w, struct node *node, int how);
 
-/* earlier.c: the rules of 41c62962. */
+/* earlier.c: former rules, as seeded bugs. */
 int earlier_is_replaced(struct world *w, struct node *node,
 			const struct view *view);
-int earlier_is_sure(const struct node *node, const struct view *view);
-int earlier_may_lose(struct world *w, struct node *node,
-		     const struct view *view);
-int earlier_take(struct world *w, struct node *node, const struct view *view,
-		 const struct notice *seal, int steps);
 void earlier_cede(struct world *w, struct node *node, const char *request,
 		  int steps);
-void earlier_round(struct world *w, struct node *node, const struct view *view,
-		   int steps);
 uint64_t earlier_loss_epoch(struct world *w, struct node *node);
 
 /* oracle.c */

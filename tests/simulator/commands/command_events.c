@@ -174,10 +174,11 @@ static void node_repair(int node)
 	const int has_primary = sim_primary() != SIM_NO_NODE;
 
 	if (!has_primary && sim_file_read(node, STATE "anew"))
-		(void)command_start(node, strstr(sim_file_read(node, STATE "anew"),
-						 "\"discards\":1")
-						  ? "bootstrap --yes"
-						  : "accept-loss --yes");
+		(void)command_start(node,
+				    strstr(sim_file_read(node, STATE "anew"),
+					   "\"discards\":1")
+					    ? "bootstrap --yes"
+					    : "accept-loss --yes");
 	else if (sim_file_read(node, STATE "rejoin") ||
 		 sim_file_read(node, STATE "rejoin-away") ||
 		 (has_primary && (sim_file_read(node, STATE "parted") ||

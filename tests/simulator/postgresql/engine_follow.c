@@ -246,20 +246,6 @@ static enum vouch_answer receives(const struct vouch_config *config,
 	return PG_ANSWER(session.server->run.receiver.session);
 }
 
-static enum vouch_answer draws_names(const struct vouch_config *config,
-				     const struct vouch_member *member,
-				     struct vouch_deadline deadline,
-				     struct vouch_error *error)
-{
-	struct pg_session session;
-
-	(void)config;
-	if (pg_connect("engine.draws_names", member, deadline, &session,
-		       error) != VOUCH_OK)
-		return VOUCH_UNKNOWN;
-	return session.server->run.incarnation[0] ? VOUCH_YES : VOUCH_UNKNOWN;
-}
-
 static void replay_release(const struct vouch_config *config,
 			   struct vouch_deadline deadline, vouch_tell *progress)
 {
@@ -337,7 +323,6 @@ void pg_follow_entries(struct vouch_engine *engine)
 	engine->heard = heard;
 	engine->hears = hears;
 	engine->receives = receives;
-	engine->draws_names = draws_names;
 	engine->replay_release = replay_release;
 	engine->is_delayed = is_delayed;
 	engine->delay_return = delay_return;

@@ -105,25 +105,9 @@ int vouch__generation_write(const struct vouch_generation *from,
 
 /*
  * The set vouch-amended has the text RAISED:OFFSET. RAISED repeats the number
- * in vouch-generation. A release that knows no amendments leaves RAISED behind,
- * and later raises then write 0.
+ * in vouch-generation. If RAISED falls behind, release 0.4.0 reads every
+ * amended grant as disowned.
  */
-
-/* Returns 0 for an operator's repair, whose two numbers are equal. */
-static uint64_t last_raise(const xmlNode *cib)
-{
-	const char *text = NULL;
-	uint64_t raised, since;
-
-	if (vouch__cib_record_find(cib, "vouch-generation", &text) != 1 ||
-	    !text)
-		return 0;
-	if (number_take(text, '\0', &raised) ||
-	    (number_take(text, ':', &raised) &&
-	     number_take(strchr(text, ':') + 1, ':', &since) && since < raised))
-		return raised;
-	return 0;
-}
 
 void vouch__cib_raise_history_read(const xmlNode *cib,
 				   struct vouch_raise_history *history)
@@ -135,9 +119,8 @@ void vouch__cib_raise_history_read(const xmlNode *cib,
 	if (vouch__cib_record_find(cib, VOUCH_AMENDED_ID, &text) == 0)
 		return;
 	history->exists = 1;
-	history->has_earlier_release =
-		!text || !vouch__pair_parse(text, &raised, &history->offset) ||
-		raised == 0 || raised < last_raise(cib);
+	if (text)
+		(void)vouch__pair_parse(text, &raised, &history->offset);
 }
 
 int vouch__raise_history_add(xmlNode *update, uint64_t raised,
@@ -145,8 +128,7 @@ int vouch__raise_history_add(xmlNode *update, uint64_t raised,
 {
 	char text[48];
 
-	VOUCH_PRINT(text, "%" PRIu64 ":%" PRIu64,
-		    history->has_earlier_release ? 0 : raised, history->offset);
+	VOUCH_PRINT(text, "%" PRIu64 ":%" PRIu64, raised, history->offset);
 	return vouch__update_add(update, VOUCH_AMENDED_ID, text);
 }
 

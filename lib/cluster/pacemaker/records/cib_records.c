@@ -241,19 +241,6 @@ void vouch__cib_revived_read(const xmlNode *cib, const char *name,
 	}
 }
 
-/* An earlier release reads an amended grant as disowned already. So when it
- * disowns that epoch, it only raises admin_epoch (P6-S1). */
-static int may_be_disowned(const xmlNode *cib,
-			   const struct vouch_cluster_grant *grant)
-{
-	struct vouch_raise_history history;
-
-	if (grant->amendment.number == 0 || grant->outcome != VOUCH_GRANT_DONE)
-		return 0;
-	vouch__cib_raise_history_read(cib, &history);
-	return history.has_earlier_release;
-}
-
 enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 					     const char *name,
 					     struct vouch_cluster_grant *grants,
@@ -288,8 +275,6 @@ enum vouch_error_code vouch__cib_grants_read(const xmlNode *cib,
 				error, VOUCH_E_LIMIT,
 				"the CIB has more than %u grants for '%s'",
 				*count, name);
-		if (may_be_disowned(cib, &grant))
-			grant.outcome = VOUCH_GRANT_DISOWNED;
 		grant_insert(grants, found++, &grant);
 	}
 	*count = found;

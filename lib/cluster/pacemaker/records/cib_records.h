@@ -130,8 +130,7 @@ int vouch__cib_record_find(const xmlNode *cib, const char *id,
 #define VOUCH_AMENDED_ID "vouch-amended"
 struct vouch_raise_history {
 	int exists;
-	int has_earlier_release; /* such a release has raised admin_epoch */
-	uint64_t offset;	 /* is added to the floor of each ring */
+	uint64_t offset; /* is added to the floor of each ring */
 };
 void vouch__cib_raise_history_read(const xmlNode *cib,
 				   struct vouch_raise_history *history);

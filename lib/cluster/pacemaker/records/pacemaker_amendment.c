@@ -80,7 +80,6 @@ static enum vouch_error_code records_read(const xmlNode *cib, const void *about,
 	return grant_find(cib, about, &records->grant, error);
 }
 
-/* Only a raise after the grant's first amendment can have disowned it. */
 static enum vouch_error_code history_begin(const struct amending *it,
 					   const struct records *records,
 					   struct vouch_cib_link *link,
@@ -91,8 +90,7 @@ static enum vouch_error_code history_begin(const struct amending *it,
 					   .floor = it->floor,
 					   .begins_history = 1 };
 
-	if (records->history.exists && (!records->history.has_earlier_release ||
-					records->grant.amendment.number != 0))
+	if (records->history.exists)
 		return VOUCH_OK;
 	return vouch__generation_raise(link, &raise, error);
 }

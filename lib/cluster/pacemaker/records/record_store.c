@@ -88,10 +88,7 @@ static enum vouch_error_code raise_send(struct vouch_cib_link *link,
 	cib = vouch__generation_element(raised, text);
 	if (!cib)
 		return VOUCH_NO_MEMORY(error);
-	if (with->begins_history) {
-		history.exists = 1;
-		history.has_earlier_release = 0;
-	}
+	history.exists |= with->begins_history;
 	if ((history.exists &&
 	     !vouch__raise_history_add(cib, raised, &history)) ||
 	    (with->beside &&

@@ -84,9 +84,8 @@ struct vouch_raise {
 	const char *dc; /* NULL: the DC is read from this node's CIB first */
 	const char *settles; /* a database that is known to lack no record */
 	const struct vouch_record_beside *beside; /* is written as well */
-	uint64_t floor; /* admin_epoch is raised at least to this number */
-	/* Creates vouch-amended, or makes it forget an earlier release. */
-	int begins_history;
+	uint64_t floor;	    /* admin_epoch is raised at least to this number */
+	int begins_history; /* creates vouch-amended */
 };
 /* Raises admin_epoch over the CIB that has the record, so that no CIB without
  * it can take its place. pacemaker_grant.c explains why. */

@@ -174,9 +174,7 @@ vouch__archive_slot_set(const struct archiving *it, uint64_t segment);
 struct archive_peer {
 	PGconn *connection;
 	int is_primary, has_archive, has_functions;
-	int is_current;	   /* it is the primary, and has queued its backlog */
-	uint32_t timeline; /* the one that it writes */
-	uint64_t last_archived; /* a segment of its archiver, or 0 */
+	int is_current; /* it is the primary, and has queued its backlog */
 	struct backlog backlog; /* its timeline is 0 if there is no record */
 };
 

@@ -75,13 +75,11 @@ static void progress_read(const struct archiving *it, const PGresult *state,
 					    WAL_PLAIN, &written);
 	if (!peer->is_primary)
 		return;
-	peer->timeline = written.timeline;
 	peer->is_current = peer->backlog.timeline == written.timeline;
 	if (!vouch__wal_parse(it, PQgetvalue(state, 0, LAST_ARCHIVED),
 			      WAL_PLAIN, &last) ||
 	    !last.is_segment || last.timeline != written.timeline)
 		return;
-	peer->last_archived = last.segment;
 	if (peer->is_current)
 		peer->backlog.next = MAX(peer->backlog.next, last.segment + 1);
 }

@@ -7,7 +7,7 @@
 #include "engines/postgresql/archive/backlog.h"
 #include "engines/postgresql/wal/numbering.h"
 
-enum { IDLE_S = 60, FIRST_ROUND_SEGMENTS = 8 };
+enum { IDLE_S = 60 };
 
 /* --- A standby --- */
 
@@ -17,13 +17,6 @@ static void primary_follow(struct archiving *it,
 	const struct backlog old = it->backlog;
 	struct vouch_timelines history;
 
-	/* A primary of an earlier release has only its statistics. */
-	if (primary->backlog.timeline == 0 && primary->last_archived != 0) {
-		it->backlog.next = MAX(old.next, primary->last_archived + 1);
-		it->backlog.timeline = it->backlog.history =
-			vouch__pg_control_timeline(&it->control);
-		it->backlog.is_assumed = 1;
-	}
 	if (!primary->is_current ||
 	    vouch__pg_history_read(it->config, primary->backlog.timeline,
 				   &history, VOUCH_IGNORED) != VOUCH_OK)
@@ -34,27 +27,8 @@ static void primary_follow(struct archiving *it,
 	vouch__backlog_learn(it, &old);
 }
 
-/* A primary of an earlier release may have a record from a downgrade or a base
- * backup, and never updates it. The slot must not wait for that record. */
-static int ignores_record(const struct archiving *it,
-			  const struct archive_peer *primary)
-{
-	struct vouch_timelines history;
-	uint64_t begin = 0, end;
-
-	if (primary->is_current ||
-	    vouch__pg_history_read(it->config, primary->timeline, &history,
-				   VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
-	(void)vouch__pg_history_span(&history, primary->timeline, &begin, &end);
-	vouch__timelines_release(&history);
-	return primary->last_archived >=
-	       begin / it->control.segment_size + FIRST_ROUND_SEGMENTS;
-}
-
-/* Returns false if the primary does not archive. The slot need not retain the
- * segments before *released. */
-static int records_collect(struct archiving *it, uint64_t *released)
+/* Returns false if the primary does not archive. */
+static int records_collect(struct archiving *it)
 {
 	const struct vouch_config *config = it->config;
 	const struct vouch_member *last =
@@ -72,8 +46,6 @@ static int records_collect(struct archiving *it, uint64_t *released)
 			continue;
 		if (peer.is_primary) {
 			primary_follow(it, &peer);
-			if (ignores_record(it, &peer))
-				*released = peer.last_archived + 1;
 			return peer.has_archive;
 		}
 		vouch__backlog_learn(it, &peer.backlog);
@@ -102,8 +74,7 @@ static uint64_t oldest_unarchived(const struct archiving *it)
 static enum vouch_error_code standby_process(struct archiving *it,
 					     int has_archiver)
 {
-	uint64_t released = 0;
-	const int is_archived = records_collect(it, &released);
+	const int is_archived = records_collect(it);
 
 	if (strcmp(it->backlog.primary, it->config->node) == 0)
 		it->backlog.primary[0] = '\0';
@@ -111,10 +82,10 @@ static enum vouch_error_code standby_process(struct archiving *it,
 	if (!is_archived && it->backlog.is_assumed)
 		VOUCH_TRY(vouch__backlog_begin(it));
 	VOUCH_TRY(vouch__backlog_store(&it->files, &it->backlog));
-	VOUCH_TRY(vouch__archive_slot_set(
-		it, is_archived || it->backlog.is_assumed
-			    ? MAX(oldest_unarchived(it), released)
-			    : 0));
+	VOUCH_TRY(vouch__archive_slot_set(it,
+					  is_archived || it->backlog.is_assumed
+						  ? oldest_unarchived(it)
+						  : 0));
 	if (!has_archiver)
 		vouch__archived_wal_mark(it);
 	else if (vouch__archive_reader_find(it) == VOUCH_OK)

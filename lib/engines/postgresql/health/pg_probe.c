@@ -119,9 +119,7 @@ static enum vouch_error_code holders_ask(const struct vouch_member *member,
 			     error) != VOUCH_OK)
 		return vouch__error_prefix(error, "%s", member->name);
 	probe->promoting = vouch__pg_value_answer(result, 0, CLAIMED);
-	/* A plain role's lock is no claim, whatever its key; but members of a
-	 * release before this one take it for one, and refuse to be promoted.
-	 */
+	/* A plain role's lock is no claim, whatever its key. */
 	if (vouch__pg_value_text(result, 0, STRANGERS, who, sizeof(who)) &&
 	    who[0] != '\0')
 		vouch__log(LOG_WARNING,

@@ -370,29 +370,6 @@ enum vouch_answer vouch__pg_heard(const struct vouch_config *config,
 		       : heard;
 }
 
-enum vouch_answer vouch__pg_draws_names(const struct vouch_config *config,
-					const struct vouch_member *member,
-					struct vouch_deadline deadline,
-					struct vouch_error *error)
-{
-	static const char sql[] = "SELECT current_setting('cluster_name'), "
-				  "current_setting('primary_slot_name') <> ''";
-	struct vouch_pg_cluster_name name;
-	VOUCH_PG_RESULT(result);
-	enum vouch_answer draws;
-
-	if (vouch__pg_ask(config, member, sql, deadline, &result, error) !=
-	    VOUCH_OK)
-		return VOUCH_UNKNOWN;
-	draws = vouch__pg_value_answer(result, 0, 1);
-	/* No agent has started it yet: this release's will. */
-	if (draws == VOUCH_NO &&
-	    vouch__pg_cluster_name_decode(PQgetvalue(result, 0, 0), &name,
-					  error) != VOUCH_OK)
-		return VOUCH_UNKNOWN;
-	return draws;
-}
-
 /* The WAL receiver and the startup process. 0 means that there is none. */
 struct receiving {
 	uint32_t receiver;

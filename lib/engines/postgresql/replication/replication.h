@@ -83,7 +83,6 @@ VOUCH_PG_IMPLEMENTS(heard) vouch__pg_heard;
 
 /* Returns YES if that member's agent queries a primary for its standby name.
  * Returns NO for a release that knows only the member's own name. */
-VOUCH_PG_IMPLEMENTS(draws_names) vouch__pg_draws_names;
 
 /* The standby follows the primary of that start, if that member responds. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_service_write(
@@ -107,7 +106,7 @@ void vouch__pg_relay_prepare(const struct vouch_config *config,
 			     const struct vouch_member *member,
 			     struct vouch_deadline deadline);
 /* Returns NO if the command line of this node's server restricts it to
- * primaries, as that of earlier releases does. */
+ * primaries, as the guard's does. */
 enum vouch_answer vouch__pg_may_relay(const struct vouch_config *config);
 /* Returns true if this node's standby follows that member in this way, or
  * any member if it is NULL. */

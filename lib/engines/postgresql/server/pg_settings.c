@@ -63,14 +63,6 @@ char *vouch__pg_sync_names_keep(const struct vouch_config *config,
 	return sync_names_make(&terms, names);
 }
 
-static int is_plain(const struct vouch_config *config, const uint8_t *plain,
-		    const char *name)
-{
-	const struct vouch_member *member = vouch__config_member(config, name);
-
-	return member != NULL && plain[member - config->members];
-}
-
 static struct vouch_pg_setting *setting_of(struct vouch_pg_settings *settings,
 					   const char *name)
 {
@@ -98,7 +90,6 @@ static enum vouch_error_code value_replace(struct vouch_pg_setting *setting,
 }
 
 enum vouch_error_code vouch__pg_settings_draw(const struct vouch_config *config,
-					      const uint8_t *plain,
 					      struct vouch_pg_settings *settings,
 					      struct vouch_error *error)
 {
@@ -112,9 +103,7 @@ enum vouch_error_code vouch__pg_settings_draw(const struct vouch_config *config,
 						 suffix, error));
 	vouch__terms_of_config(config, &terms);
 	for (uint32_t i = 0; i < terms.member_count; i++) {
-		if (is_plain(config, plain, terms.members[i]))
-			VOUCH_COPY(names[i], terms.members[i]);
-		else if (config->loads_module)
+		if (config->loads_module)
 			vouch__pg_name_find("", suffix, terms.members[i],
 					    names[i]);
 		else
@@ -323,7 +312,7 @@ static struct vouch_pg_setting *add(struct vouch_pg_settings *settings,
 	return setting;
 }
 
-/* These promise nothing, whatever their value: a server that an earlier release has
+/* These promise nothing, whatever their value: a server that another program has
  * started may have another one, and since PostgreSQL 19 a role or a database. */
 #define RECEIVER_TIMEOUT "wal_receiver_timeout"
 #define RETRY_INTERVAL "wal_retrieve_retry_interval"
@@ -448,7 +437,7 @@ enum vouch_error_code vouch__pg_settings_make(const struct vouch_config *config,
 	/* A file is copied with the directory, and a copy is another life. */
 	name->only_start = 1;
 	add(settings, "synchronous_standby_names", vouch__pg_sync_names(config));
-	/* A server may run that an earlier release has started. */
+	/* The guard starts a server with another value. */
 	name = add(settings, "primary_conninfo",
 		   vouch__pg_conninfo_by_service(config));
 	name->file_value = vouch__pg_conninfo(config);

@@ -515,8 +515,7 @@ enum vouch_error_code vouch__pg_start(const struct vouch_config *config,
 		config, start->incarnation, &settings, error);
 
 	if (code == VOUCH_OK)
-		code = vouch__pg_settings_draw(config, start->plain, &settings,
-					       error);
+		code = vouch__pg_settings_draw(config, &settings, error);
 	if (code == VOUCH_OK && start->seal[0] != '\0')
 		code = vouch__pg_settings_add(&settings, VOUCH_PG_SEAL,
 					      start->seal, error);

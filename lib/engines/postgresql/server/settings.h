@@ -47,11 +47,9 @@ vouch__pg_settings_file(const struct vouch_pg_settings *settings);
 /* "-c 'NAME=VALUE' ...", as one shell reads it; free() it. */
 VOUCH_MUST_CHECK char *
 vouch__pg_settings_options(const struct vouch_pg_settings *settings);
-/* For a start, draws new standby names for the members that acknowledge. If
- * plain[i] is true, member i keeps its own name, because its agent knows no
- * other. */
+/* For a start, draws new standby names for the members that acknowledge. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__pg_settings_draw(const struct vouch_config *config, const uint8_t *plain,
+vouch__pg_settings_draw(const struct vouch_config *config,
 			struct vouch_pg_settings *settings,
 			struct vouch_error *error);
 /* For a start by another agent, which may look for this node's name in
