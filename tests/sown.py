@@ -140,17 +140,13 @@ JUDGED: dict[str, list[Change]] = {
     "half that lost the other counts": [
         ("view.c", "node = other_half(evidence);", "(void)other_half;")],
     "a reinstalled node testifies": [("intact.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")],
-    "a witness that Pacemaker left for a while": [("witness.c", " && fact->uninterrupted == VOUCH_YES", "")],
-    "half of the members are enough witnesses": [("witness.c", "if (2 * count > members &&", "if (2 * count >= members &&"),
-                                                 ("witness.c", "return 2 * count > remaining;", "return 2 * count >= remaining;")],
-    "one WAL too few": [("witness.c", "wal_witness_count(evidence) + k < ", "wal_witness_count(evidence) + k + 1 < ")],
-    "a re-cloned WAL testifies": [("witness.c", "vouch__is_admitted(evidence, node, of->probe.incarnation) &&", "")],
+    "a witness that Pacemaker left for a while": [("members.c", "evidence->witnesses.nodes[node].uninterrupted == VOUCH_YES &&", "")],
+    "half of the members are enough witnesses": [("witness.c", "count && uninterrupted != VOUCH_NO_NODE)", "count)")],
     "a damaged record shows no rollback": [
         ("intact.c", "return objection != VOUCH_R_INTERSECT_SET_BACK ||", "return")],
     "an interrupted member counts": [("intact.c", "it.of_wal || all.of_wal,", "1,")],
     "FALSE VETO: a restart of all nodes": [("intact.c", "int is_restart = 1;", "int is_restart = 0;")],
-    "a sealed epoch has no successor": [("witness.c", " || grant->epoch <= sealed))", "))")],
-    "an unclean member misses the grant": [("witness.c", "if (evidence->nodes[i].unclean != VOUCH_NO)", "if (0)")],
+    "an unclean member misses the grant": [("witness.c", "evidence->nodes[i].unclean != VOUCH_NO &&", "0 &&")],
     "FALSE VETO: watchdog that is accepted does not count": [
         ("fencing.c", "evidence->request.watchdog_accepted == VOUCH_YES ?", "0 ?")],
     "FALSE VETO: fenced node that is back and runs nothing": [
@@ -181,23 +177,20 @@ JUDGED: dict[str, list[Change]] = {
     "FALSE VETO: last primary among nodes without servers": [
         ("latest.c", "|| is_a_majority(evidence))", "|| ((void)is_a_majority, 0))")],
     "FALSE VETO: last primary among all nodes": [("latest.c", "return count == evidence->node_count ||", "return")],
-    "FALSE VETO: failover needs a majority of witnesses": [("witness.c", "if (saw_every_claim(evidence, i))", "if (0)")],
-    "FALSE VETO: cold start needs every member": [("witness.c", "if (meets_every_commit(evidence))", "if (0)")],
-    "FALSE VETO: cold start of an asynchronous primary": [("witness.c", "testifies(evidence, self) && has_no_successor(evidence)", "0")],
+    "FALSE VETO: a pair needs both members": [("pair.c", "vouch__saw_every_claim(evidence, i) &&", "0 &&")],
+    "FALSE VETO: cold start needs every member": [("witness.c", "return 2 * missing < count ||", "return")],
     "majority instead of intersection": [("intersection.c", SUM, "result.counted * 2 > result.members", 2)],
     "granted epoch ignored": [
         ("ahead.c", "uint64_t epoch = vouch__newest(scratch);\n\tuint32_t count = 0;",
          "uint64_t epoch = 0;\n\tuint32_t count = 0;")],
     "FALSE VETO: void grants cannot be passed over": [
         ("succession.c", "return low != 0 && gap_is_void(evidence, low, epoch) ? low :", "return 0 ? low :")],
-    "an announcing node need not testify": [("witness.c", " && announcers_testify(evidence)", "")],
-    "a majority with a replaced CIB": [
-        ("witness.c", "if (testifies(evidence, i) && cib_is_intact(evidence, i))", "if (testifies(evidence, i))", 2)],
-    "an uninterrupted witness of a replaced CIB": [
-        ("witness.c", "cib_is_intact(evidence, node) && is_none_cut_off(evidence)", "is_none_cut_off(evidence)")],
-    "testimony from before the node's own promotion": [("witness.c", "\t\t cib_is_intact(evidence, node) ||\n", "\t\t 1 ||\n")],
+    "an announcing node need not testify": [("witness.c", "|| announcers_testify(evidence))", "|| 1)")],
+    "a majority with a replaced CIB": [("witness.c", " &&\n\t\tvouch__cib_is_intact(evidence, node))", ")")],
+    "an uninterrupted witness of a replaced CIB": [("members.c", "       vouch__cib_is_intact(evidence, node) &&", "")],
+    "testimony from before the node's own promotion": [("members.c", "vouch__cib_is_intact(evidence, node) ||", "1 ||")],
     "last primary among half of the nodes": [("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")],
-    "a minority claims beside a voter": [("witness.c", "!has_whole_set(evidence)", "0")],
+    "half of the members claim": [("witness.c", "2 * unable < count", "2 * unable <= count")],
     "quorum ignored": [
         ("view.c", "evidence->before.quorate == VOUCH_YES &&\n\t\t\t evidence->after.quorate == VOUCH_YES,", "1,")],
     "FALSE VETO: void grants bind": [
@@ -248,14 +241,11 @@ VARIED: dict[str, list[Change]] = {
         ("disowned.c", "if (!scratch->sealed_log)", "if (!scratch->same_holder && !scratch->sealed_log)")],
     "half that never saw the other counts": [
         ("view.c", "uint8_t node = never_seen(evidence);", "uint8_t node = VOUCH_NO_NODE;\n\t\t(void)never_seen;")],
-    "a witness of another grant": [("witness.c", "evidence->grants[i].holder != fact->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
-    "a WAL without its epoch row testifies": [("witness.c", "probe->timeline == probe->epoch_timeline)", "1)")],
-    "a voter misses a lowered contract": [("witness.c", " ||\n\t\tis_unforeseen(evidence));", ");")],
-    "a successor that was never admitted": [("witness.c", "if (evidence->admission_count == 0 || first == self)", "if (1)")],
+    "a witness of another grant": [("members.c", "evidence->grants[i].holder != fact->holder)\n\t\t\treturn 0;", "0)\n\t\t\treturn 0;")],
     "a timeline without its epoch row is the candidate's": [("witness.c", "if (!lacks_a_grant(evidence))", "if (1)")],
     "FALSE VETO: note of another life objects": [
         ("intact.c", "if (vouch__name_equal(record->incarnation, incarnation))\n\t\tis_kept", "if (1)\n\t\tis_kept")],
-    "FALSE VETO: cold start before the first join": [("witness.c", "if (is_sole_member(evidence))", "if (0)")],
+    "FALSE VETO: cold start before the first join": [("pair.c", "!(vouch__is_unjoined(evidence, i) &&", "!(0 &&")],
     "the contract is lowered before the fencing": [
         ("gate.c", "return vouch__exclusion_holds(", "return vouch__form_holds("), ("policy.c", "node->unclean == VOUCH_NO &&", "")],
     "a node rejoins any writable server": [

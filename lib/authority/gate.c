@@ -62,8 +62,7 @@ enum vouch_decision vouch__gate_judge(const struct vouch_evidence *evidence,
 	permit->kind = evidence->claim.kind;
 	permit->follows = vouch__epoch_followed(evidence);
 	for (uint8_t i = 0; i < evidence->node_count; i++)
-		if (vouch__may_miss(evidence, i) &&
-		    !vouch__is_amid_change(evidence, i))
+		if (vouch__may_miss(evidence, i))
 			permit->exempt |= UINT64_C(1) << i;
 	vouch__majority_facts_note(evidence, &permit->majority);
 	if (history_choose(evidence, permit, error) == VOUCH_OK)

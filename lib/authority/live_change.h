@@ -18,7 +18,6 @@ struct vouch_live_change {
 	struct vouch_policy_step *policy; /* NULL: an operator's change */
 	const char *reason;
 	int keeps_full_k; /* a policy may still restore k or a member */
-	int has_row; /* the standbys will acknowledge a row with the change */
 	/* The steps fill these. */
 	struct vouch_cluster_grant before, pending, settled;
 	struct vouch_view view; /* of the permit */

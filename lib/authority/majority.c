@@ -24,6 +24,7 @@ enum {
 	QUICK_MS = 200,
 	QUICK_PAUSE_MS = 2,
 	PAUSE_MS = 100,
+	READ_MS = 30000,
 };
 
 struct waiting {
@@ -35,7 +36,8 @@ struct waiting {
 	const struct vouch_member_lists *lists; /* of the claim */
 	struct vouch_receipt_reading nodes; /* has no member until it is read */
 	struct vouch_notes_told attributes;
-	int has_read;		   /* a query of the reports has succeeded */
+	uint64_t reported; /* a bit for each member that has a journal */
+	int has_read;	   /* a query of the reports has succeeded */
 	struct vouch_error unread; /* or else why it has failed */
 };
 
@@ -48,12 +50,7 @@ static void id_note(const struct vouch_grant *grant, struct vouch_grant_id *id)
 void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 				struct vouch_majority_facts *facts)
 {
-	const enum vouch_claim_kind kind = evidence->claim.kind;
 	const uint64_t newest = vouch__newest_epoch(evidence);
-	const struct vouch_grant *previous =
-		vouch__grant_of(evidence,
-				vouch__last_epoch(evidence, newest + 1))
-			.grant;
 	/* The decision has also known the claims that the kernel omits. */
 	const struct vouch_grant *read = evidence->read_grant_count
 						 ? evidence->read_grants
@@ -65,30 +62,78 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 
 	memset(facts, 0, sizeof(*facts));
 	basis->settled = vouch__settled_epoch(evidence);
-	VOUCH_EACH (grant, read, read_count) {
+	VOUCH_EACH (grant, read, read_count)
 		id_note(grant, &basis->known.ids[basis->known.count++]);
-		if (kind == VOUCH_KIND_PROMOTION && previous &&
-		    grant->epoch == previous->epoch &&
-		    grant->holder == previous->holder)
-			id_note(grant, &basis->previous);
-	}
-	if (kind == VOUCH_KIND_PROMOTION && previous) {
-		const uint8_t self = evidence->request.candidate;
-
-		facts->storage.members[self].has_previous = VOUCH_YES;
-		facts->storage.members[previous->holder].has_previous =
-			VOUCH_YES;
-	}
-	if (vouch__is_foreseen(evidence))
-		facts->storage.is_unforeseen = VOUCH_NO;
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		struct vouch_member_storage *it = &facts->storage.members[i];
 
-		it->is_witness = vouch__node_judge(evidence, i).journal;
-		it->online = evidence->nodes[i].online;
+		if (vouch__journal_is_intact(evidence, i))
+			it->is_intact = VOUCH_YES;
 		if (vouch__is_asserted(evidence, i, newest))
 			it->asserted = VOUCH_YES;
+		if (evidence->nodes[i].online == VOUCH_YES)
+			facts->online |= UINT64_C(1) << i;
 	}
+}
+
+/* --- the lists of members ------------------------------------------------- */
+
+/* A node that the configuration lacks cannot confirm the grant. Two members
+ * need no majority only because one of them has the grant. */
+static int is_durable_in(const struct vouch_config *config,
+			 const struct vouch_storage *all, const char *list)
+{
+	const struct vouch_member_set set = vouch__member_set(config, list);
+	struct vouch_storage part = { .is_overdue = all->is_overdue };
+	int is_known = 0;
+
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		const struct vouch_member_storage *member = &all->members[i];
+
+		if (!(set.members >> i & 1))
+			continue;
+		part.members[part.count++] = *member;
+		is_known |= member->journal == VOUCH_JOURNAL_CONFIRMS ||
+			    member->asserted == VOUCH_YES;
+	}
+	part.count += set.unlisted;
+	return list[0] == '\0' || (is_known && vouch__durability_judge(&part));
+}
+
+/* A grant must be durable among the configured members, and among those of each
+ * of its lists. */
+static enum vouch_durability
+durability_of(const struct vouch_config *config,
+	      const struct vouch_member_lists *lists, struct vouch_storage *all)
+{
+	const uint64_t listed =
+		vouch__member_set(config, lists->members).members |
+		vouch__member_set(config, lists->former).members;
+
+	all->count = config->member_count;
+	for (uint32_t i = 0; i < all->count; i++)
+		if (listed != 0 && !(listed >> i & 1))
+			all->members[i].is_new = VOUCH_YES;
+	return is_durable_in(config, all, lists->members) &&
+			       is_durable_in(config, all, lists->former)
+		       ? vouch__durability_judge(all)
+		       : VOUCH_NOT_DURABLE;
+}
+
+/* Returns true if a grant with these lists would be durable once each online
+ * member has confirmed it. */
+static int is_possible(const struct vouch_config *config,
+		       const struct vouch_member_lists *lists,
+		       const struct vouch_majority_facts *facts)
+{
+	struct vouch_storage supposed = facts->storage;
+
+	supposed.is_overdue = VOUCH_YES;
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if ((facts->online >> i & 1) &&
+		    supposed.members[i].journal == VOUCH_JOURNAL_LACKS)
+			supposed.members[i].journal = VOUCH_JOURNAL_CONFIRMS;
+	return durability_of(config, lists, &supposed) != VOUCH_NOT_DURABLE;
 }
 
 static int is_named(const struct vouch_cluster_grant *grant, const char *name)
@@ -97,33 +142,10 @@ static int is_named(const struct vouch_cluster_grant *grant, const char *name)
 	       strcmp(grant->holder, name) == 0;
 }
 
-static int is_half_online(const struct vouch_config *config,
-			  const struct vouch_storage *storage, const char *list)
-{
-	const struct vouch_member_set set = vouch__member_set(config, list);
-	uint32_t online = 0;
-
-	for (uint32_t i = 0; i < config->member_count; i++)
-		online += (set.members >> i & 1) &&
-			  (storage->members[i].online == VOUCH_YES ||
-			   storage->members[i].asserted == VOUCH_YES);
-	return 2 * online >= set.count + set.unlisted;
-}
-
-/* The first release rejects a grant with a list. It has no testimony, which
- * tells whether a member is a witness. */
-static int all_read_lists(const struct vouch_config *config,
-			  const struct vouch_storage *storage)
-{
-	VOUCH_EACH (member, storage->members, config->member_count)
-		if (member->is_witness == VOUCH_UNKNOWN)
-			return 0;
-	return 1;
-}
-
-/* A change of the list needs half of both lists. So a claim with fewer members
- * online keeps the list, unless it gives a new member a part. An unfinished
- * change can only be completed or reversed. */
+/* A change of the list needs a majority of both lists. So a claim with fewer
+ * members online keeps the list, unless it gives a new member a part. An
+ * unfinished change can only be completed or reversed. A node without records
+ * stays off the list, where it would count against a failover. */
 enum vouch_error_code vouch__member_lists_choose(
 	struct vouch_context *context, const struct vouch_permit *permit,
 	struct vouch_cluster_grant *grant, struct vouch_error *error)
@@ -131,7 +153,7 @@ enum vouch_error_code vouch__member_lists_choose(
 	const struct vouch_config *config = context->config;
 	const struct vouch_storage *storage = &permit->majority.storage;
 	struct vouch_member_lists *lists = &grant->lists;
-	char wanted[VOUCH_MEMBER_IDS_SIZE] = "";
+	struct vouch_member_lists wanted = { "", "" };
 	struct vouch_member_set before;
 	struct vouch_leaver removal;
 	int names_new = 0;
@@ -145,89 +167,41 @@ enum vouch_error_code vouch__member_lists_choose(
 			"of members (P6-S1). Run: vouch doctor");
 	VOUCH_TRY(vouch__named_load(context, VOUCH_NAMED_REMOVAL,
 				    &vouch__removal_shape, &removal, error));
-	if (context->list_source == VOUCH_LIST_CONFIGURED &&
-	    permit->history.id == 0 && removal.node[0] == '\0' &&
-	    !all_read_lists(config, storage))
-		return VOUCH_OK;
 	*lists = context->lists;
 	before = vouch__member_set(config, lists->members);
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		const char *name = config->members[i].name;
+		const int was_listed = before.members >> i & 1;
 
-		if (!(before.members >> i & 1))
+		if (!was_listed)
 			names_new |= is_named(grant, name);
 		if (is_named(grant, name) ||
 		    (vouch__listed_member(config, name) &&
-		     strcmp(name, removal.node) != 0))
-			vouch__list_add(wanted, name);
+		     strcmp(name, removal.node) != 0 &&
+		     (was_listed ||
+		      storage->members[i].is_intact == VOUCH_YES)))
+			vouch__list_add(wanted.members, name);
 	}
-	if (strcmp(wanted, lists->members) != 0 &&
-	    (lists->former[0] == '\0' || strcmp(wanted, lists->former) == 0) &&
-	    (names_new || (is_half_online(config, storage, lists->members) &&
-			   is_half_online(config, storage, wanted)))) {
-		VOUCH_COPY(lists->former, lists->members);
-		VOUCH_COPY(lists->members, wanted);
-	}
+	VOUCH_COPY(wanted.former, lists->members);
+	if (strcmp(wanted.members, lists->members) != 0 &&
+	    (lists->former[0] == '\0' ||
+	     strcmp(wanted.members, lists->former) == 0) &&
+	    (names_new || is_possible(config, &wanted, &permit->majority)))
+		*lists = wanted;
 	return VOUCH_OK;
 }
 
-/* A node that the configuration lacks cannot confirm the grant. Two members
- * need no majority only because one of them has the grant. */
-static enum vouch_durability list_judge(const struct waiting *it,
-					const struct vouch_storage *all,
-					const char *list)
-{
-	const struct vouch_member_set set =
-		vouch__member_set(it->context->config, list);
-	struct vouch_storage part = { .is_unforeseen = all->is_unforeseen,
-				      .is_overdue = all->is_overdue };
-	int is_known = set.count + set.unlisted > 2;
-
-	for (uint32_t i = 0; i < all->count; i++) {
-		const struct vouch_member_storage *member = &all->members[i];
-
-		if (!(set.members >> i & 1))
-			continue;
-		part.members[part.count++] = *member;
-		is_known |= member->journal == VOUCH_JOURNAL_CONFIRMS ||
-			    member->asserted == VOUCH_YES;
-	}
-	while (part.count < set.count + set.unlisted)
-		part.members[part.count++].online = VOUCH_NO;
-	if (list == it->lists->former)
-		part.is_unforeseen = VOUCH_YES;
-	return is_known ? vouch__durability_judge(&part) : VOUCH_NOT_DURABLE;
-}
-
-/* A grant must be durable among the configured members, and among those of each
- * of its lists. */
-static enum vouch_durability durability_of(const struct waiting *it,
-					   const struct vouch_storage *all)
-{
-	const char *members = it->lists->members, *former = it->lists->former;
-
-	if ((members[0] != '\0' && !list_judge(it, all, members)) ||
-	    (former[0] != '\0' && !list_judge(it, all, former)))
-		return VOUCH_NOT_DURABLE;
-	return vouch__durability_judge(all);
-}
+/* --- the wait after a claim ----------------------------------------------- */
 
 static const char *name_of(const struct waiting *it, uint32_t member)
 {
 	return it->context->config->members[member].name;
 }
 
-static void report_add(struct waiting *it, struct vouch_member_storage *member,
-		       const struct vouch_grant_ids *report)
+static enum vouch_durability judge(struct waiting *it)
 {
-	const struct vouch_claim_basis *basis = &it->facts.basis;
-
-	member->journal = vouch__journal_judge(basis, &it->claim, report);
-	if (member->has_previous != VOUCH_YES && basis->previous.epoch != 0 &&
-	    report->count > 0)
-		member->has_previous =
-			vouch__lists_grant(report, &basis->previous) ? VOUCH_YES
-								     : VOUCH_NO;
+	return durability_of(it->context->config, it->lists,
+			     &it->facts.storage);
 }
 
 /* A node journals its own claim before it waits, and its decision has read that
@@ -248,90 +222,91 @@ static void reports_read(struct waiting *it, struct vouch_deadline patience)
 		const char *text =
 			vouch__published_by(&it->attributes, name_of(it, i));
 
-		if (member->journal == VOUCH_JOURNAL_CONFIRMS ||
-		    member->stores_grants == VOUCH_NO)
+		if (member->journal == VOUCH_JOURNAL_CONFIRMS)
 			continue;
-		if (member->has_reported != VOUCH_YES)
-			member->has_reported =
-				text[0] && strcmp(text, VOUCH_NO_JOURNAL) != 0
-					? VOUCH_YES
-					: VOUCH_NO;
+		if (text[0] && strcmp(text, VOUCH_NO_JOURNAL) != 0) {
+			it->reported |= UINT64_C(1) << i;
+			member->has_no_records = VOUCH_NO;
+		}
 		vouch__journal_report_read(text, report);
-		report_add(it, member, report);
+		member->journal = vouch__journal_judge(&it->facts.basis,
+						       &it->claim, report);
 	}
 }
 
-/* The testimony of an earlier release takes the place of its report. */
-static void testimony_add(struct waiting *it,
-			  struct vouch_member_storage *member,
-			  const struct vouch_testimony *testimony)
-{
-	VOUCH_LOCAL(struct vouch_grant_ids, report);
-	const struct vouch_grant_list grants = { testimony->grants,
-						 testimony->count, 0 };
-
-	vouch__journal_list(&grants, report);
-	report_add(it, member, report);
-}
-
-/* A member that was online for the decision stays so here, because the decision
- * has relied on that (rule 710). */
-static enum vouch_error_code members_read(struct waiting *it)
+/* Reads which members are online, and which are declared down in that epoch. */
+static enum vouch_error_code nodes_read(struct waiting *it, uint64_t epoch)
 {
 	struct vouch_context *context = it->context;
-	const uint64_t before = it->claim.epoch - (it->claim.amendment == 0);
-	uint64_t silent;
 
 	vouch__context_look_end(context);
 	VOUCH_TRY(vouch__collect_receipt_nodes(context, it->deadline,
 					       &it->nodes, it->error));
 	VOUCH_TRY(vouch__collect_receipt_assertions(
-		context, before, it->deadline, &it->nodes.facts, it->error));
-	it->attributes.count = 0;
-	if (context->cluster_ops->notes_observe)
-		VOUCH_TRY(VOUCH_MANAGER(context, notes_observe, it->deadline,
-					&it->attributes, it->error));
-	silent = vouch__silent_members(context, &it->attributes, it->deadline);
-	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
-		VOUCH_LOCAL(struct vouch_testimony, testimony);
+		context, epoch, it->deadline, &it->nodes.facts, it->error));
+	it->facts.online = 0;
+	for (uint32_t i = 0; i < it->nodes.facts.count; i++) {
 		const struct vouch_receipt *node = &it->nodes.facts.nodes[i];
+
+		if (node->asserted == VOUCH_YES)
+			it->facts.storage.members[i].asserted = VOUCH_YES;
+		if (node->runs_pacemaker == VOUCH_YES)
+			it->facts.online |= UINT64_C(1) << i;
+	}
+	it->attributes.count = 0;
+	return context->cluster_ops->notes_observe
+		       ? VOUCH_MANAGER(context, notes_observe, it->deadline,
+				       &it->attributes, it->error)
+		       : VOUCH_OK;
+}
+
+/* Without the evidence of a decision, the members' own reports must do. */
+static void journals_suppose(struct waiting *it)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+
+	for (uint32_t i = 0; i < it->nodes.facts.count; i++) {
+		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
+		it->facts.storage.members[i].is_intact = testimony->journal;
+	}
+}
+
+/* A member that has joined, and publishes nothing or cannot open its journal,
+ * may be a witness again later (regression silent-member-counts-for-half). */
+static void blank_members_find(struct waiting *it)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+	const uint64_t blank =
+		it->facts.online & ~it->reported &
+		~vouch__silent_members(it->context, &it->attributes,
+				       it->deadline);
+
+	for (uint32_t i = 0; it->has_read && i < it->nodes.facts.count; i++) {
 		struct vouch_member_storage *member =
 			&it->facts.storage.members[i];
 
 		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
-		if (member->is_witness == VOUCH_UNKNOWN)
-			member->is_witness = testimony->journal;
-		if (member->online != VOUCH_YES)
-			member->online = node->runs_pacemaker;
-		if (member->asserted != VOUCH_YES)
-			member->asserted = node->asserted;
-		member->runs_pacemaker = node->runs_pacemaker;
-		member->may_be_witness = silent >> i & 1 ? VOUCH_YES : VOUCH_NO;
-		if (testimony->count > 0)
-			member->stores_grants =
-				testimony->stores_grants ? VOUCH_YES : VOUCH_NO;
-		if (vouch__testimony_is_withheld(&it->attributes,
-						 name_of(it, i)))
-			member->stores_grants = VOUCH_YES;
-		if (member->stores_grants == VOUCH_NO &&
-		    member->journal != VOUCH_JOURNAL_CONFIRMS)
-			testimony_add(it, member, testimony);
+		if ((blank >> i & 1) && member->is_intact != VOUCH_YES &&
+		    testimony->count == 0 &&
+		    !vouch__testimony_is_withheld(&it->attributes,
+						  name_of(it, i)))
+			member->has_no_records = VOUCH_YES;
 	}
-	return VOUCH_OK;
 }
 
-/* Returns true if the claim would be durable once all members that have yet to
- * report have confirmed it. */
-static int is_possible(const struct waiting *it)
+/* Returns an online member that has yet to confirm the claim, or NULL. */
+static const char *awaited_find(const struct waiting *it)
 {
-	struct vouch_storage supposed = it->facts.storage;
+	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
+		const struct vouch_member_storage *member =
+			&it->facts.storage.members[i];
 
-	supposed.is_overdue = VOUCH_YES;
-	VOUCH_EACH (member, supposed.members, supposed.count)
-		if (member->journal == VOUCH_JOURNAL_LACKS &&
-		    member->online != VOUCH_NO && !vouch__cannot_store(member))
-			member->journal = VOUCH_JOURNAL_CONFIRMS;
-	return durability_of(it, &supposed) != VOUCH_NOT_DURABLE;
+		if ((it->facts.online >> i & 1) &&
+		    member->journal == VOUCH_JOURNAL_LACKS &&
+		    member->has_no_records != VOUCH_YES)
+			return name_of(it, i);
+	}
+	return NULL;
 }
 
 /* Pacemaker may run no monitor on a member. A probe restarts that member's job,
@@ -350,9 +325,39 @@ static void probes_request(struct waiting *it)
 					     VOUCH_IGNORED);
 }
 
+static enum vouch_error_code minority_report(const struct waiting *it,
+					     enum vouch_error_code code,
+					     enum vouch_majority_need need)
+{
+	char assertion[VOUCH_TEXT_SIZE] = "";
+	const char *offline = NULL;
+
+	for (uint32_t i = 0; !offline && i < it->nodes.facts.count; i++)
+		if (!(it->facts.online >> i & 1) &&
+		    it->facts.storage.members[i].asserted != VOUCH_YES)
+			offline = name_of(it, i);
+	if (!offline)
+		return vouch__error_set(
+			it->error, code,
+			"too many of the last grant's members were removed "
+			"from the parameter 'members' (P6-S1). Put them back, "
+			"and then remove each one with: vouch member remove "
+			"NODE");
+	if (need != VOUCH_NEEDS_RUNNING_WITNESSES)
+		VOUCH_PRINT(assertion,
+			    ". If %s is powered off, and will start only while "
+			    "this node is online, run: vouch assert-down %s "
+			    "--reason=TEXT",
+			    offline, offline);
+	return vouch__error_set(it->error, code,
+				"no majority of the members is online with its "
+				"records (P6-S1). Start Pacemaker on %s%s",
+				offline, assertion);
+}
+
 static enum vouch_error_code failure_report(const struct waiting *it)
 {
-	const char *silent = NULL;
+	const char *silent = awaited_find(it);
 
 	if (!it->has_read)
 		return vouch__error_set(
@@ -360,11 +365,9 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 			"could not read which members have the grant on disk "
 			"(P6-S1): %.300s. On this node, run: vouch doctor",
 			it->unread.text);
-	for (uint32_t i = 0; i < it->facts.storage.count; i++) {
-		const struct vouch_member_storage *member =
-			&it->facts.storage.members[i];
-
-		if (member->journal == VOUCH_JOURNAL_OBJECTS)
+	for (uint32_t i = 0; i < it->facts.storage.count; i++)
+		if (it->facts.storage.members[i].journal ==
+		    VOUCH_JOURNAL_OBJECTS)
 			return vouch__error_set(
 				it->error, VOUCH_E_BUSY,
 				"the journal of %s has a grant that this "
@@ -372,13 +375,6 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 				"attempt reads that journal. If the error "
 				"remains, run: vouch status",
 				name_of(it, i));
-		if (member->journal == VOUCH_JOURNAL_LACKS &&
-		    member->online != VOUCH_NO &&
-		    (!vouch__cannot_store(member) ||
-		     member->may_be_witness == VOUCH_YES ||
-		     member->has_previous == VOUCH_NO))
-			silent = name_of(it, i);
-	}
 	if (silent)
 		return vouch__error_set(
 			it->error, VOUCH_E_BUSY,
@@ -386,34 +382,31 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 			"and a majority must (P6-S1). Start any member that is "
 			"offline, or on %s, run: vouch doctor",
 			silent, silent);
-	return vouch__error_set(
-		it->error, VOUCH_E_BUSY,
-		"more than half of the members are offline, and could start "
-		"without this grant (P6-S1). Start Pacemaker on those members");
+	return minority_report(it, VOUCH_E_BUSY, VOUCH_NEEDS_WITNESSES);
 }
 
-static enum vouch_error_code reports_await(struct waiting *it,
-					   enum vouch_durability *durability)
+static enum vouch_error_code reports_await(struct waiting *it, int is_decided)
 {
 	const struct vouch_deadline patience = vouch__deadline_within(
 		it->deadline,
 		MIN(vouch__deadline_left_ms(it->deadline) / 2, PATIENCE_MS));
 	const struct vouch_deadline quick =
 		vouch__deadline_within(patience, QUICK_MS);
-	struct vouch_storage *storage = &it->facts.storage;
 
-	do {
+	do
 		reports_read(it, patience);
-		*durability = durability_of(it, storage);
-	} while (!*durability && vouch__wait(quick, QUICK_PAUSE_MS));
-	if (*durability)
+	while (!judge(it) && vouch__wait(quick, QUICK_PAUSE_MS));
+	if (judge(it))
 		return VOUCH_OK;
-	VOUCH_TRY(members_read(it));
-	while (!durability_of(it, storage) && is_possible(it) &&
+	VOUCH_TRY(nodes_read(it, it->claim.epoch - (it->claim.amendment == 0)));
+	if (!is_decided)
+		journals_suppose(it);
+	blank_members_find(it);
+	while (!judge(it) && awaited_find(it) &&
+	       is_possible(it->context->config, it->lists, &it->facts) &&
 	       vouch__wait(patience, PAUSE_MS))
 		reports_read(it, patience);
-	storage->is_overdue = VOUCH_YES;
-	*durability = durability_of(it, storage);
+	it->facts.storage.is_overdue = VOUCH_YES;
 	return VOUCH_OK;
 }
 
@@ -424,8 +417,6 @@ vouch__majority_await(struct vouch_context *context,
 		      struct vouch_deadline deadline, struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct waiting, it);
-	struct vouch_storage *storage = &it->facts.storage;
-	enum vouch_durability durability;
 
 	if (!context->cluster_ops)
 		return VOUCH_OK;
@@ -438,24 +429,55 @@ vouch__majority_await(struct vouch_context *context,
 	else
 		it->facts.basis.settled = grant->epoch - 1;
 	vouch__grant_identify(grant, &it->claim);
-	storage->count = context->config->member_count;
-	for (uint32_t i = 0; i < storage->count; i++)
+	for (uint32_t i = 0; i < context->config->member_count; i++)
 		if (strcmp(name_of(it, i), context->config->node) == 0)
-			storage->members[i].journal = VOUCH_JOURNAL_CONFIRMS;
-	if (durability_of(it, storage) == VOUCH_DURABLE_TWO_MEMBERS)
+			it->facts.storage.members[i].journal =
+				VOUCH_JOURNAL_CONFIRMS;
+	if (judge(it) == VOUCH_DURABLE_TWO_MEMBERS)
 		return VOUCH_OK;
-	VOUCH_TRY(reports_await(it, &durability));
-	if (durability == VOUCH_NOT_DURABLE) {
+	VOUCH_TRY(reports_await(it, decided != NULL));
+	if (judge(it) == VOUCH_NOT_DURABLE) {
 		probes_request(it);
 		return failure_report(it);
 	}
-	if (durability != VOUCH_DURABLE_MAJORITY)
+	if (judge(it) == VOUCH_DURABLE_ASSERTED)
 		vouch__log(LOG_NOTICE,
-			   "no majority of witnesses can store the grant of "
-			   "epoch %" PRIu64 ", so that grant relies on %s",
-			   grant->epoch,
-			   durability == VOUCH_DURABLE_ASSERTED
-				   ? "an operator's assertion"
-				   : "the members that are online");
+			   "no majority can store the grant of epoch %" PRIu64
+			   ", so that grant relies on an operator's assertion",
+			   grant->epoch);
 	return VOUCH_OK;
+}
+
+/* --- the check before a command changes anything -------------------------- */
+
+enum vouch_error_code vouch__majority_check(struct vouch_context *context,
+					    enum vouch_majority_need need,
+					    struct vouch_error *error)
+{
+	VOUCH_LOCAL(struct waiting, it);
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	struct vouch_member_lists lists;
+
+	if (!context->cluster)
+		return VOUCH_OK;
+	it->context = context;
+	it->error = error;
+	it->deadline = vouch__deadline_in(READ_MS);
+	vouch__context_look_end(context);
+	VOUCH_TRY(vouch__granted_read(context, it->deadline, granted, error));
+	VOUCH_TRY(granted->cluster);
+	VOUCH_TRY(nodes_read(
+		it, vouch__testified_epoch(context, it->deadline, granted)));
+	VOUCH_TRY(vouch__member_lists_read(context, &it->attributes,
+					   it->deadline, &lists, NULL, error));
+	journals_suppose(it);
+	VOUCH_EACH (member, it->facts.storage.members, it->nodes.facts.count) {
+		if (need == VOUCH_NEEDS_ANY_MAJORITY)
+			member->is_intact = VOUCH_YES;
+		if (need == VOUCH_NEEDS_RUNNING_WITNESSES)
+			member->asserted = VOUCH_NO;
+	}
+	return is_possible(context->config, &lists, &it->facts)
+		       ? VOUCH_OK
+		       : minority_report(it, VOUCH_E_STATE, need);
 }

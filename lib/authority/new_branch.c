@@ -15,7 +15,7 @@
 #include "explain/remedy.h"
 #include "evidence/judged_records.h"
 #include "kernel/decide.h"
-#include "kernel/proof/proof_receipt.h"
+#include "kernel/proof/proof_members.h"
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/operator_records.h"
@@ -179,8 +179,11 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 				   UINT16_MAX);
 	if (finding)
 		return veto_report(it, finding);
-	return vouch__announcement_check(
-		it->context, vouch__newest_epoch(&it->evidence), it->error);
+	/* Beside a primary, the verdict has ended before rule 710. */
+	return stage == VOUCH_BESIDE_PRIMARY
+		       ? vouch__majority_check(it->context,
+					       VOUCH_NEEDS_WITNESSES, it->error)
+		       : VOUCH_OK;
 }
 
 struct promotion_trial {
@@ -528,7 +531,6 @@ static enum vouch_error_code permit_get(struct vouch_branching *it,
 	struct vouch_new_history_progress *progress = &it->progress;
 
 	VOUCH_TRY(directory_settle(it));
-	VOUCH_TRY(vouch__change_announce(it->context, it->report, it->error));
 	VOUCH_TRY(vouch__branch_collect(it));
 	VOUCH_TRY(vouch__gate_pass(it->context, &it->evidence, permit,
 				   it->error));
@@ -569,6 +571,9 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 	if (code == VOUCH_OK)
 		code = vouch__majority_await(context, &permit.majority, &grant,
 					     vouch__branch_soon(), it->error);
+	if (code == VOUCH_OK)
+		code = vouch__precheck(context, &decided, vouch__branch_soon(),
+				       it->error);
 	if (code == VOUCH_OK)
 		code = vouch__words_use(context, it->progress.request_id,
 					vouch__branch_soon(), it->error);

@@ -173,6 +173,11 @@ vouch__promotion_grant_take(struct vouch_promotion *run,
 		code = vouch__majority_await(run->context,
 					     &run->permit.majority, grant,
 					     run->deadline, run->error);
+	/* In another ring, a member may have confirmed the claim after it has
+	 * acknowledged commits of the former primary again. */
+	if (code == VOUCH_OK)
+		code = vouch__precheck(run->context, &run->decided,
+				       run->deadline, run->error);
 	run->result->is_old = code != VOUCH_OK;
 	VOUCH_TRY(code);
 	VOUCH_TRY(vouch__words_use(run->context, run->result->request_id,

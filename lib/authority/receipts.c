@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "authority/receipts.h"
 
-#include <sys/param.h>
-
-#include "common/log_line.h"
 #include "evidence/collect_receipts.h"
 #include "kernel/proof/proof_receipt.h"
 #include "records/authority/cluster_records.h"
 #include "records/peers/announcement.h"
-#include "records/peers/member_lists.h"
 #include "records/peers/testimony.h"
 
 enum {
@@ -25,9 +21,6 @@ struct waiting {
 	struct vouch_announcement announcement; /* has the newest epoch */
 	uint64_t probed; /* the members that were asked for a probe */
 	int awaits_fencing;
-	struct vouch_notes_told attributes;
-	struct vouch_member_lists lists;
-	int is_amended; /* an earlier announcement may still be needed */
 };
 
 /* Declares `it` as a new wait. */
@@ -111,14 +104,25 @@ enum vouch_error_code vouch__receipts_await(struct vouch_context *context,
 	return receipts_await(it, exempt, deadline);
 }
 
+enum vouch_error_code vouch__receipts_check(struct vouch_context *context,
+					    struct vouch_error *error)
+{
+	WAITING_BEGIN(it);
+
+	if (!context->cluster)
+		return VOUCH_OK;
+	it->awaits_fencing = 1;
+	vouch__context_look_end(context);
+	return receipts_await(it, VOUCH_NO_MEMBERS,
+			      vouch__deadline_in(READ_MS));
+}
+
 /* --- receipts from the members' disks ------------------------------------- */
 
 static enum vouch_error_code facts_read(struct waiting *it)
 {
 	VOUCH_LOCAL(struct vouch_granted, granted);
 	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
-	const struct vouch_cluster_grant *last;
-	uint64_t testified;
 
 	vouch__context_look_end(it->context);
 	VOUCH_TRY(nodes_read(it, deadline));
@@ -127,110 +131,24 @@ static enum vouch_error_code facts_read(struct waiting *it)
 	VOUCH_TRY(
 		vouch__granted_read(it->context, deadline, granted, it->error));
 	VOUCH_TRY(granted->cluster);
-	last = VOUCH_LAST_GRANT(granted, HAPPENED);
-	it->is_amended = last && last->amendment.number != 0;
-	testified = vouch__testified_epoch(it->context, deadline, granted);
-	it->announcement.epoch = MAX(testified, it->announcement.epoch);
+	it->announcement.epoch =
+		vouch__testified_epoch(it->context, deadline, granted);
 	return vouch__collect_receipt_assertions(
 		it->context, it->announcement.epoch, deadline, &it->seen.facts,
 		it->error);
 }
 
 /* Returns a member that lacks the announcement, a running one if possible. */
-static const char *lacking_find(const struct waiting *it,
-				const struct vouch_receipts *receipts,
-				const char *otherwise)
+static const char *lacking_find(const struct waiting *it)
 {
+	const struct vouch_receipts *receipts = &it->seen.facts;
 	const char *name = NULL;
 
 	for (uint32_t i = 0; i < receipts->count; i++)
 		if (!vouch__is_retained(&receipts->nodes[i]) &&
 		    (!name || receipts->nodes[i].runs_pacemaker == VOUCH_YES))
 			name = name_of(it, i);
-	return name ? name : otherwise;
-}
-
-/* A node that the configuration lacks gives no receipt. */
-static int list_is_met(const struct waiting *it,
-		       const struct vouch_receipts *all, const char *list)
-{
-	const struct vouch_member_set set =
-		vouch__member_set(it->context->config, list);
-	struct vouch_receipts part = { .count = set.unlisted };
-
-	for (uint32_t i = 0; i < all->count; i++)
-		if (set.members >> i & 1)
-			part.nodes[part.count++] = all->nodes[i];
-	return part.count == 0 || vouch__meets_every_majority(&part);
-}
-
-/* Asks the kernel as if each running member had given its receipt. */
-static enum vouch_error_code online_check(struct waiting *it)
-{
-	struct vouch_receipts supposed;
-	const char *offline;
-
-	VOUCH_TRY(facts_read(it));
-	VOUCH_TRY(vouch__member_lists_read(it->context, NULL,
-					   vouch__deadline_in(READ_MS),
-					   &it->lists, NULL, it->error));
-	supposed = it->seen.facts;
-	for (uint32_t i = 0; i < supposed.count; i++)
-		if (supposed.nodes[i].runs_pacemaker == VOUCH_YES)
-			supposed.nodes[i].on_disk = VOUCH_YES;
-	if (vouch__meets_every_majority(&supposed) &&
-	    list_is_met(it, &supposed, it->lists.members) &&
-	    list_is_met(it, &supposed, it->lists.former))
-		return VOUCH_OK;
-	offline = lacking_find(it, &supposed, NULL);
-	if (!offline)
-		return vouch__error_set(
-			it->error, VOUCH_E_STATE,
-			"more than half of the last grant's members were "
-			"removed from the parameter 'members' (P6-S1). Put "
-			"them back, and then remove each one with: vouch "
-			"member "
-			"remove NODE");
-	return vouch__error_set(
-		it->error, VOUCH_E_STATE,
-		"more than half of the %smembers are offline. They could start "
-		"together, and promote a node without the next commits "
-		"(P6-S1). Start Pacemaker on %s. If %s is powered off, and "
-		"will start only while this node is online, run: vouch "
-		"assert-down %s --reason=TEXT",
-		vouch__meets_every_majority(&supposed) ? "earlier " : "",
-		offline, offline, offline);
-}
-
-enum vouch_error_code vouch__announcement_check(struct vouch_context *context,
-						uint64_t epoch,
-						struct vouch_error *error)
-{
-	WAITING_BEGIN(it);
-
-	it->announcement.epoch = epoch;
-	return context->cluster ? online_check(it) : VOUCH_OK;
-}
-
-enum vouch_error_code vouch__receipts_check(struct vouch_context *context,
-					    struct vouch_error *error)
-{
-	const struct vouch_deadline deadline = vouch__deadline_in(READ_MS);
-	WAITING_BEGIN(it);
-
-	if (!context->cluster)
-		return VOUCH_OK;
-	it->awaits_fencing = 1;
-	vouch__context_look_end(context);
-	VOUCH_TRY(receipts_await(it, VOUCH_NO_MEMBERS, deadline));
-	VOUCH_TRY(vouch__member_lists_read(context, NULL, deadline, &it->lists,
-					   NULL, error));
-	/* The next grant may change the list. */
-	return it->lists.former[0] == '\0' &&
-			       vouch__list_is_configured(context->config,
-							 it->lists.members)
-		       ? VOUCH_OK
-		       : online_check(it);
+	return name ? name : "another member";
 }
 
 /* A pending probe has no operation yet. */
@@ -301,7 +219,7 @@ static enum vouch_error_code disks_await(struct waiting *it)
 	       vouch__wait(patience, PAUSE_MS));
 	if (vouch__meets_every_majority(&it->seen.facts))
 		return VOUCH_OK;
-	lacking = lacking_find(it, &it->seen.facts, "another member");
+	lacking = lacking_find(it);
 	return vouch__error_set(
 		it->error, VOUCH_E_BUSY,
 		"%s has not confirmed that it has the change on disk, and "
@@ -310,49 +228,8 @@ static enum vouch_error_code disks_await(struct waiting *it)
 		lacking, lacking);
 }
 
-static void unconfirmed_report(const struct waiting *it, vouch_tell *report)
-{
-	char text[VOUCH_TEXT_SIZE];
-
-	for (uint32_t i = 0; i < it->seen.facts.count; i++) {
-		const struct vouch_receipt *receipt = &it->seen.facts.nodes[i];
-
-		if (receipt->in_cib != VOUCH_YES ||
-		    receipt->on_disk == VOUCH_YES)
-			continue;
-		VOUCH_PRINT(text,
-			    "%s has the latest CIB, but its write to disk is "
-			    "unconfirmed. An earlier release of vouch cannot "
-			    "confirm that write",
-			    name_of(it, i));
-		vouch__log(LOG_NOTICE, "%s", text);
-		if (report)
-			report(text);
-	}
-}
-
-/* Returns true if each running member will store the grant of the change. */
-static int all_store_grants(struct waiting *it)
-{
-	VOUCH_LOCAL(struct vouch_testimony, testimony);
-	struct vouch_context *context = it->context;
-
-	if (!vouch__notes_read(context, vouch__deadline_in(READ_MS),
-			       &it->attributes))
-		return 0;
-	for (uint32_t i = 0; i < it->seen.facts.count; i++) {
-		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
-		if (it->seen.facts.nodes[i].runs_pacemaker != VOUCH_NO &&
-		    !testimony->stores_grants)
-			return 0;
-	}
-	return 1;
-}
-
-static enum vouch_error_code announce(struct vouch_context *context,
-				      int has_grant, uint32_t amendment,
-				      vouch_tell *report,
-				      struct vouch_error *error)
+enum vouch_error_code vouch__record_announce(struct vouch_context *context,
+					     struct vouch_error *error)
 {
 	WAITING_BEGIN(it);
 	enum vouch_error_code code;
@@ -360,40 +237,17 @@ static enum vouch_error_code announce(struct vouch_context *context,
 	if (!context->cluster)
 		return VOUCH_OK;
 	it->awaits_fencing = 1;
-	VOUCH_TRY(online_check(it));
+	VOUCH_TRY(vouch__majority_check(context, VOUCH_NEEDS_ANY_MAJORITY,
+					error));
+	VOUCH_TRY(facts_read(it));
 	/* No member can be promoted before the first grant. */
 	if (vouch__meets_every_majority(&it->seen.facts) ||
-	    it->announcement.epoch == 0 || (has_grant && all_store_grants(it)))
+	    it->announcement.epoch == 0)
 		return VOUCH_OK;
-	it->announcement.amendment = amendment;
 	VOUCH_COPY(it->announcement.node, context->config->node);
 	VOUCH_TRY(vouch__announcement_write(context, &it->announcement, error));
 	code = disks_await(it);
-	if (code == VOUCH_OK)
-		unconfirmed_report(it, report);
-	else if (!it->is_amended) /* One that stays ends with the epoch. */
+	if (code != VOUCH_OK) /* One that stays ends with the epoch. */
 		(void)!vouch__announcement_write(context, NULL, VOUCH_IGNORED);
 	return code;
-}
-
-enum vouch_error_code vouch__amendment_announce(struct vouch_context *context,
-						uint32_t amendment,
-						vouch_tell *report,
-						struct vouch_error *error)
-{
-	return announce(context, 1, amendment, report, error);
-}
-
-enum vouch_error_code vouch__record_announce(struct vouch_context *context,
-					     vouch_tell *report,
-					     struct vouch_error *error)
-{
-	return announce(context, 0, 0, report, error);
-}
-
-enum vouch_error_code vouch__change_announce(struct vouch_context *context,
-					     vouch_tell *report,
-					     struct vouch_error *error)
-{
-	return announce(context, 1, 0, report, error);
 }

@@ -2,12 +2,10 @@
 /*
  * These functions wait until no member can act without a record (P6-S1).
  *
- * A member whose Pacemaker keeps running needs the record in its own CIB. After
- * a restart it needs a majority of witnesses (rule 700), one of which has the
- * grant on disk (majority.c). A member of an earlier release stores no grant in
- * time, so half of the members must then have an announcement on disk.
- * kernel/receipt.c decides on both. Without a cluster manager there is no CIB,
- * and each function succeeds.
+ * With three or more members, a majority syncs each grant (majority.c). A
+ * member that a decision may rely on alone needs the record in its own CIB,
+ * which its receipt shows (kernel/receipt.c). Without a cluster manager there
+ * is no CIB, and each function succeeds.
  */
 #ifndef VOUCH_AUTHORITY_RECEIPTS_H
 #define VOUCH_AUTHORITY_RECEIPTS_H
@@ -28,32 +26,16 @@ vouch__receipts_await(struct vouch_context *context, uint64_t exempt,
 		      struct vouch_error *error);
 
 /* Checks that the members give receipts now. A command calls this before it
- * stops a healthy primary, because the next promotion needs them. */
+ * stops a healthy primary, because the next promotion may need them. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__receipts_check(struct vouch_context *context, struct vouch_error *error);
 
-/* Checks that enough members are online for vouch__change_announce(). `epoch`
- * is the newest one that the caller has found in the WAL, or 0. */
+/* `vouch leave`, a site's takeover and a site's loss take effect at once, and
+ * cannot be declared void for lack of a majority. So half of the members first
+ * store an announcement (records/peers/announcement.h). Pacemaker runs a probe
+ * on them for that, so an action of the agent must not call this function. */
 VOUCH_MUST_CHECK enum vouch_error_code
-vouch__announcement_check(struct vouch_context *context, uint64_t epoch,
-			  struct vouch_error *error);
-
-/* Checks that enough members are online. If one of them stores no grants, this
- * function announces a change of this node (records/peers/announcement.h), and
- * waits for the receipts. Pacemaker runs a probe on the other members for that,
- * so an action of the agent must not call this function. `report` may be NULL.
- */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__change_announce(struct vouch_context *context, vouch_tell *report,
-		       struct vouch_error *error);
-/* The same for one amendment of this node's grant. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__amendment_announce(struct vouch_context *context, uint32_t amendment,
-			  vouch_tell *report, struct vouch_error *error);
-/* `vouch leave` and a site's takeover are always announced. Their records take
- * effect at once, and cannot be declared void for lack of a majority. */
-VOUCH_MUST_CHECK enum vouch_error_code
-vouch__record_announce(struct vouch_context *context, vouch_tell *report,
+vouch__record_announce(struct vouch_context *context,
 		       struct vouch_error *error);
 
 /* --- majority.c ----------------------------------------------------------- */
@@ -62,6 +44,7 @@ vouch__record_announce(struct vouch_context *context, vouch_tell *report,
 struct vouch_majority_facts {
 	struct vouch_claim_basis basis;
 	struct vouch_storage storage;
+	uint64_t online; /* a set of members */
 };
 
 void vouch__majority_facts_note(const struct vouch_evidence *evidence,
@@ -85,5 +68,17 @@ vouch__majority_await(struct vouch_context *context,
 		      const struct vouch_cluster_grant *grant,
 		      struct vouch_deadline deadline,
 		      struct vouch_error *error);
+
+enum vouch_majority_need {
+	VOUCH_NEEDS_WITNESSES,	       /* for a grant or an amendment */
+	VOUCH_NEEDS_RUNNING_WITNESSES, /* rule 700 accepts no assertion */
+	VOUCH_NEEDS_ANY_MAJORITY,      /* an announcement needs no records */
+};
+
+/* Checks that enough members are online or declared down. A command calls this
+ * before it changes anything. The claim still has to get its majority. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__majority_check(struct vouch_context *context,
+		      enum vouch_majority_need need, struct vouch_error *error);
 
 #endif

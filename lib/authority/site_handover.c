@@ -347,7 +347,7 @@ enum vouch_error_code vouch__site_take(struct vouch_context *context,
 	    is_vetoed_for(it, VOUCH_R_SITE_UNSURE))
 		code = error->code = VOUCH_E_NOT_FOUND;
 	VOUCH_TRY(code);
-	VOUCH_TRY(vouch__record_announce(context, NULL, error));
+	VOUCH_TRY(vouch__record_announce(context, error));
 	VOUCH_TRY(claim_pass(it));
 	VOUCH_TRY(grants_make(it, arrival));
 	VOUCH_TRY(seal_put(it));

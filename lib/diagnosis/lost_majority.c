@@ -5,7 +5,7 @@
  */
 #include "diagnosis/reports.h"
 
-#include "kernel/proof/proof_receipt.h"
+#include "kernel/proof/proof_members.h"
 #include "kernel/scratch.h"
 
 #define SAY(...) (void)fprintf(out, __VA_ARGS__)
@@ -13,12 +13,12 @@
 #define CONF "/etc/corosync/corosync.conf"
 #define SAVED CONF ".before-loss"
 
-/* Each commit is on its primary and on k standbys. A witness that was restarted
- * cannot rule out a later promotion on the lost nodes, and of three or more
- * members, neither can the primary (rule 700). */
+/* Each commit is on its primary and on k standbys. Rule 700 needs half of the
+ * members, one of them uninterrupted, or an asynchronous primary. */
 static const char *commits_describe(const struct vouch_evidence *evidence)
 {
 	const struct vouch_node_witness *witnesses = evidence->witnesses.nodes;
+	uint32_t remaining = 0;
 	int has_witness = 0;
 
 	for (uint8_t g = 0; g < evidence->grant_count; g++) {
@@ -27,11 +27,11 @@ static const char *commits_describe(const struct vouch_evidence *evidence)
 
 		if (!vouch__may_be_last(evidence, g))
 			continue;
+		remaining = 0;
 		for (uint8_t i = 0; i < evidence->node_count; i++) {
-			const int remains =
-				evidence->nodes[i].online == VOUCH_YES &&
-				witnesses[i].journal == VOUCH_YES;
+			const int remains = vouch__testifies(evidence, i);
 
+			remaining += (uint32_t)remains;
 			lost += !remains && vouch__takes_part(evidence, g, i);
 			has_witness |= remains &&
 				       witnesses[i].uninterrupted == VOUCH_YES;
@@ -39,13 +39,16 @@ static const char *commits_describe(const struct vouch_evidence *evidence)
 		if ((evidence->node_count <= 2 || grant->contract.k == 0) &&
 		    evidence->nodes[grant->holder].online == VOUCH_YES &&
 		    witnesses[grant->holder].uninterrupted == VOUCH_YES)
-			continue;
+			return NULL;
 		if (lost > grant->contract.k || vouch__is_disowned(evidence, g))
 			return "the latest commits may be only on the lost "
 			       "nodes";
 	}
-	return has_witness ? NULL
-			   : "no remaining node can rule out a later promotion";
+	return has_witness && 2 * remaining >=
+				       vouch__members_count(evidence,
+							    VOUCH_CONFIGURED)
+		       ? NULL
+		       : "no remaining node can rule out a later promotion";
 }
 
 struct loss {

@@ -5,7 +5,7 @@
 #define VOUCH_EVIDENCE_ASSERTION_H
 
 #include "common/base.h"
-#include "kernel/proof/proof_receipt.h"
+#include "kernel/proof/proof_members.h"
 #include "kernel/scratch.h"
 
 /* A node that was lost while it was being promoted again may hold several

@@ -183,25 +183,6 @@ testimony_add(struct vouch_collection *collection, const struct own_grants *own,
 	return VOUCH_OK;
 }
 
-/* Returns true if the evidence has the amendment that was announced. */
-static int is_fulfilled(const struct vouch_collection *collection,
-			const struct vouch_announcement *announcement)
-{
-	const struct vouch_evidence *evidence = collection->evidence;
-
-	VOUCH_EACH (grant, evidence->grants, evidence->grant_count) {
-		const struct vouch_cluster_grant *amended =
-			vouch__collection_amended(collection, grant);
-
-		if (amended && amended->epoch == announcement->epoch &&
-		    strcmp(amended->holder, announcement->node) == 0)
-			return announcement->amendment != 0 &&
-			       announcement->amendment <=
-				       amended->amendment.number;
-	}
-	return 0;
-}
-
 /* The members are the first of the evidence's nodes. */
 static void witness_add(struct vouch_collection *collection, const char *name,
 			const struct vouch_testimony *testimony)
@@ -223,10 +204,8 @@ static void witness_add(struct vouch_collection *collection, const char *name,
 		if (strcmp(evidence->nodes[i].name, last->holder) == 0)
 			witness->holder = i;
 	}
-	if (!is_fulfilled(collection, &testimony->announcement))
-		vouch__announcement_add(collection->config,
-					&testimony->announcement,
-					evidence->witnesses.nodes);
+	vouch__announcement_add(collection->config, &testimony->announcement,
+				evidence->witnesses.nodes);
 }
 
 /* A member that is in another history is no witness of this one. */
@@ -247,19 +226,12 @@ static enum vouch_error_code own_add(struct vouch_collection *collection,
 {
 	struct vouch_witness_facts *facts = &collection->evidence->witnesses;
 	struct vouch_context *context = collection->context;
-	struct vouch_cluster_seal seal;
-	enum vouch_error_code code;
 
 	VOUCH_TRY(vouch__testimony_full(context, collection->deadline,
 					testimony, collection->error));
 	witness_add(collection, collection->config->node, testimony);
 	facts->condition = VOUCH_PRESENT;
 	facts->count = collection->config->member_count;
-	code = vouch__records_seal(context->journal, &seal, VOUCH_IGNORED);
-	/* A seal that cannot be read may be of any epoch. */
-	facts->sealed_epoch = code == VOUCH_OK || code == VOUCH_E_NOT_FOUND
-				      ? seal.epoch
-				      : INT64_MAX - 1;
 	return VOUCH_OK;
 }
 
@@ -333,34 +305,11 @@ vouch__collect_testimony(struct vouch_collection *collection,
 		witness_add(collection, published->by[i].node, testimony);
 	}
 	lists_add(collection, published);
+	vouch__earlier_releases_mark(collection->config, published,
+				     collection->evidence->witnesses.nodes);
 	if (code == VOUCH_OK &&
 	    vouch__grants_are_doubted(collection->config, &generation,
 				      &witnesses) != VOUCH_NO)
 		collection->evidence->before.condition = VOUCH_CONTRADICTORY;
 	return code;
-}
-
-void vouch__collect_unpublished(struct vouch_collection *collection,
-				const struct vouch_notes_told *published)
-{
-	VOUCH_LOCAL(struct vouch_testimony, testimony);
-	const struct vouch_config *config = collection->config;
-	struct vouch_evidence *evidence = collection->evidence;
-
-	if (!collection->context->cluster ||
-	    !collection->context->cluster_ops->notes_observe)
-		return;
-	for (uint32_t i = 0; i < evidence->witnesses.count; i++) {
-		if (i == evidence->request.candidate ||
-		    evidence->nodes[i].online != VOUCH_YES ||
-		    evidence->nodes[i].probe.condition != VOUCH_PRESENT ||
-		    evidence->witnesses.nodes[i].journal != VOUCH_UNKNOWN)
-			continue;
-		vouch__testimony_of(published, config->members[i].name,
-				    testimony);
-		if (!testimony->told)
-			vouch__announcement_add(config,
-						&vouch__announcement_unknown,
-						evidence->witnesses.nodes);
-	}
 }

@@ -133,10 +133,6 @@ uint32_t vouch__collection_sift(struct vouch_collection *collection,
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__collect_testimony(struct vouch_collection *collection,
 			 const struct vouch_notes_told *published);
-/* A responding server can make its node a witness before the node's testimony
- * has arrived. The announcement on that node's disk is then unknown (P6-S1). */
-void vouch__collect_unpublished(struct vouch_collection *collection,
-				const struct vouch_notes_told *published);
 
 /* --- collect_local.c: what this node has itself --------------------------- */
 

@@ -233,6 +233,7 @@ static VOUCH_TABLE(witness, vouch_node_witness,
 	U64(vouch_node_witness, generation),
 	U64(vouch_node_witness, announced),
 	ENUM(vouch_node_witness, removed, answer),
+	ENUM(vouch_node_witness, earlier_release, answer),
 );
 
 static VOUCH_TABLE(witnesses, vouch_witness_facts,

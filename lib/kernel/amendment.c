@@ -204,22 +204,6 @@ int vouch__raise_rule(const struct vouch_evidence *evidence,
 	       vouch__rule_apply(verdict, VOUCH_RULE_RAISE_KEPT, kept);
 }
 
-int vouch__is_amid_change(const struct vouch_evidence *evidence, uint8_t node)
-{
-	/*@
-	  loop invariant 0 <= i <= evidence->contract_count;
-	  loop invariant \forall integer r; 0 <= r < i ==>
-	    !PendingRow(&evidence->contracts[r]);
-	  loop assigns i;
-	  loop variant evidence->contract_count - i;
-	*/
-	for (uint32_t i = 0; i < evidence->contract_count; i++) {
-		if (is_pending(&evidence->contracts[i]))
-			return evidence->nodes[node].online == VOUCH_YES;
-	}
-	return 0;
-}
-
 int vouch__is_applied(const struct vouch_application *facts)
 {
 	return facts->serial != 0 && facts->reported_run == facts->run &&

@@ -17,7 +17,7 @@ static int has_same_holder(const struct vouch_grant_id *a,
 	       vouch__name_equal(a->incarnation, b->incarnation);
 }
 
-int vouch__lists_grant(const struct vouch_grant_ids *list,
+static int lists_grant(const struct vouch_grant_ids *list,
 		       const struct vouch_grant_id *grant)
 {
 	/*@
@@ -57,24 +57,20 @@ vouch__journal_judge(const struct vouch_claim_basis *basis,
 		    vouch__name_equal(grant->request, claim->request))
 			has_claim = claim->amendment <= grant->amendment;
 		else if (grant->epoch > basis->settled &&
-			 !vouch__lists_grant(&basis->known, grant))
+			 !lists_grant(&basis->known, grant))
 			return VOUCH_JOURNAL_OBJECTS;
 	}
 	return has_claim ? VOUCH_JOURNAL_CONFIRMS : VOUCH_JOURNAL_LACKS;
 }
 
-/* A report may outlive a downgrade, so the testimony comes first. A witness
- * with neither has just lost its node attributes. */
-int vouch__cannot_store(const struct vouch_member_storage *member)
+static int has_answered(const struct vouch_member_storage *member)
 {
-	if (member->stores_grants != VOUCH_UNKNOWN)
-		return member->stores_grants == VOUCH_NO;
-	return member->has_reported == VOUCH_NO &&
-	       member->runs_pacemaker == VOUCH_YES &&
-	       member->is_witness != VOUCH_YES;
+	return member->journal == VOUCH_JOURNAL_CONFIRMS ||
+	       member->has_no_records == VOUCH_YES;
 }
 
-/* A reinstalled member may have forgotten the earlier grant. */
+/* A member that was reinstalled or rolled back may have forgotten the earlier
+ * grant. No earlier grant has relied on a new member. */
 static int is_on_majority(const struct vouch_storage *storage,
 			  int with_asserted)
 {
@@ -95,35 +91,12 @@ static int is_on_majority(const struct vouch_storage *storage,
 		const struct vouch_member_storage *it = &storage->members[i];
 
 		if ((it->journal == VOUCH_JOURNAL_CONFIRMS &&
-		     it->is_witness == VOUCH_YES) ||
+		     it->is_intact == VOUCH_YES) ||
+		    (it->is_new == VOUCH_YES && has_answered(it)) ||
 		    (with_asserted && it->asserted == VOUCH_YES))
 			count++;
 	}
 	return 2 * count > storage->count;
-}
-
-static int is_on_half(const struct vouch_storage *storage)
-{
-	uint32_t count = 0;
-
-	/*@
-	  loop invariant 0 <= count <= i <= storage->count;
-	  loop invariant \forall subset a;
-	    (\forall integer j; 0 <= j < i && In(a, j) ==>
-	      !Keeps(&storage->members[j])) ==> Size(a, i) + count <= i;
-	  loop assigns i, count;
-	  loop variant storage->count - i;
-	*/
-	for (uint32_t i = 0; i < storage->count; i++) {
-		const struct vouch_member_storage *it = &storage->members[i];
-
-		if (it->journal == VOUCH_JOURNAL_CONFIRMS ||
-		    it->asserted == VOUCH_YES ||
-		    (it->online == VOUCH_YES && vouch__cannot_store(it) &&
-		     it->may_be_witness != VOUCH_YES))
-			count++;
-	}
-	return 2 * count >= storage->count;
 }
 
 static int has_objection(const struct vouch_storage *storage)
@@ -141,59 +114,26 @@ static int has_objection(const struct vouch_storage *storage)
 	return 0;
 }
 
-static int is_on_all_online(const struct vouch_storage *storage)
+static int is_on_every_member(const struct vouch_storage *storage,
+			      int with_asserted)
 {
 	/*@
 	  loop invariant 0 <= i <= storage->count;
-	  loop invariant OnAllOnline(storage, i);
+	  loop invariant OnEveryMember(storage, i, with_asserted);
 	  loop assigns i;
 	  loop variant storage->count - i;
 	*/
 	for (uint32_t i = 0; i < storage->count; i++) {
 		const struct vouch_member_storage *it = &storage->members[i];
 
-		if (it->journal != VOUCH_JOURNAL_CONFIRMS &&
-		    it->asserted != VOUCH_YES && it->online != VOUCH_NO &&
-		    !vouch__cannot_store(it))
+		if (!has_answered(it) &&
+		    !(with_asserted && it->asserted == VOUCH_YES))
 			return 0;
 	}
 	return 1;
 }
 
-/* A member of an earlier release journals a grant only after the promotion. One
- * lost grant can at most have the same epoch as its rival, which the journals
- * then show. A second lost grant would outnumber that rival. */
-static int is_previous_shared(const struct vouch_storage *storage)
-{
-	uint32_t count = 0;
-	int lags = 0;
-
-	/*@
-	  loop invariant 0 <= count <= i <= storage->count;
-	  loop invariant lags == 0 ==> \forall integer j; 0 <= j < i ==>
-	    !Lags(&storage->members[j]);
-	  loop invariant \forall subset a;
-	    (\forall integer j; 0 <= j < i && In(a, j) ==>
-	      storage->members[j].has_previous != VOUCH_YES) ==>
-	    Size(a, i) + count <= i;
-	  loop assigns i, count, lags;
-	  loop variant storage->count - i;
-	*/
-	for (uint32_t i = 0; i < storage->count; i++) {
-		const struct vouch_member_storage *it = &storage->members[i];
-
-		if (it->has_previous == VOUCH_YES)
-			count++;
-		if (it->online == VOUCH_YES && it->has_previous == VOUCH_NO &&
-		    it->journal != VOUCH_JOURNAL_CONFIRMS)
-			lags = 1;
-	}
-	return !lags || 2 * count > storage->count;
-}
-
-/* Without a majority, the grant rests on rules 700 and 710, which the decision
- * has applied. They do not foresee a lower k or a new branch, so every later
- * majority must meet a member that has such a grant. */
+/* An operator's assertion replaces a silent member, but none that objects. */
 enum vouch_durability
 vouch__durability_judge(const struct vouch_storage *storage)
 {
@@ -205,10 +145,11 @@ vouch__durability_judge(const struct vouch_storage *storage)
 		return VOUCH_DURABLE_MAJORITY;
 	if (has_objection(storage))
 		return VOUCH_NOT_DURABLE;
-	if ((storage->is_unforeseen == VOUCH_NO || is_on_half(storage)) &&
-	    is_on_all_online(storage) && is_previous_shared(storage))
-		return VOUCH_DURABLE_ALL_ONLINE;
-	return storage->is_overdue == VOUCH_YES && is_on_majority(storage, 1)
+	if (is_on_every_member(storage, 0))
+		return VOUCH_DURABLE_EVERY_MEMBER;
+	return storage->is_overdue == VOUCH_YES &&
+			       (is_on_majority(storage, 1) ||
+				is_on_every_member(storage, 1))
 		       ? VOUCH_DURABLE_ASSERTED
 		       : VOUCH_NOT_DURABLE;
 }
@@ -223,22 +164,4 @@ uint64_t vouch__settled_epoch(const struct vouch_evidence *evidence)
 	if (evidence->claim.kind != VOUCH_KIND_PROMOTION)
 		return vouch__newest_epoch(evidence);
 	return own > 2 ? own - 1 : 1;
-}
-
-int vouch__is_foreseen(const struct vouch_evidence *evidence)
-{
-	/*@
-	  loop invariant 0 <= i <= evidence->grant_count;
-	  loop invariant \forall integer g; 0 <= g < i &&
-	    evidence->grants[g].outcome != VOUCH_GRANT_VOID ==>
-	    evidence->grants[g].contract.k <= evidence->offer.contract.k;
-	  loop assigns i;
-	  loop variant evidence->grant_count - i;
-	*/
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		if (evidence->grants[i].outcome != VOUCH_GRANT_VOID &&
-		    evidence->offer.contract.k < evidence->grants[i].contract.k)
-			return 0;
-	}
-	return evidence->claim.kind == VOUCH_KIND_PROMOTION;
 }

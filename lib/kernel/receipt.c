@@ -1,123 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file decides which members must confirm a record before a commit may
- * depend on it, and whether their receipts suffice (P6-S1).
- *
- * An ordinary failover needs no receipt. It keeps the contract, so rule 700
- * finds its commits in the members' WAL. A member that missed any other claim
- * could rely on an outdated seal or contract.
+ * This file decides which members must confirm a claim from their CIB, and
+ * whether their receipts suffice (P6-S1). These are the members that a later
+ * decision may rely on without a majority.
  */
-#include "kernel/contracts/receipt.h"
+#include "kernel/proof/proof_receipt.h"
 
-int vouch__is_superseded(const struct vouch_evidence *evidence, uint64_t epoch)
-{
-	/*@
-	  loop invariant 0 <= i <= evidence->grant_count;
-	  loop invariant \forall integer g; 0 <= g < i &&
-	    evidence->grants[g].epoch > epoch ==>
-	    !Happened(&evidence->grants[g]);
-	  loop assigns i;
-	  loop variant evidence->grant_count - i;
-	*/
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		if (evidence->grants[i].epoch > epoch &&
-		    vouch__grant_happened(&evidence->grants[i]))
-			return 1;
-	}
-	return 0;
-}
-
-static int has_ended_as(const struct vouch_evidence *evidence, uint64_t epoch,
-			enum vouch_grant_outcome outcome)
-{
-	/*@
-	  loop invariant 0 <= i <= evidence->grant_count;
-	  loop invariant \forall integer g; 0 <= g < i &&
-	    evidence->grants[g].epoch == epoch ==>
-	    evidence->grants[g].outcome != outcome;
-	  loop assigns i;
-	  loop variant evidence->grant_count - i;
-	*/
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		if (evidence->grants[i].epoch == epoch &&
-		    evidence->grants[i].outcome == outcome)
-			return 1;
-	}
-	return 0;
-}
-
-int vouch__may_be_last(const struct vouch_evidence *evidence, uint32_t grant)
-{
-	const uint64_t epoch = evidence->grants[grant].epoch;
-
-	return !vouch__is_superseded(evidence, epoch) &&
-	       (vouch__grant_happened(&evidence->grants[grant]) ||
-		!has_ended_as(evidence, epoch, VOUCH_GRANT_VOID));
-}
-
-int vouch__is_disowned(const struct vouch_evidence *evidence, uint32_t grant)
-{
-	return has_ended_as(evidence, evidence->grants[grant].epoch,
-			    VOUCH_GRANT_DISOWNED);
-}
-
-/* A broken seal counts too, because a member may have missed that it broke. */
-int vouch__has_seal(const struct vouch_evidence *evidence, uint32_t grant)
-{
-	return evidence->seal.condition == VOUCH_PRESENT &&
-	       evidence->seal.epoch == evidence->grants[grant].epoch;
-}
-
-int vouch__takes_part(const struct vouch_evidence *evidence, uint32_t grant,
-		      uint8_t node)
-{
-	const struct vouch_contract *contract =
-		&evidence->grants[grant].contract;
-
-	/*@
-	  loop invariant 0 <= i <= contract->member_count;
-	  loop invariant \forall integer m; 0 <= m < i ==>
-	    contract->members[m] != node;
-	  loop assigns i;
-	  loop variant contract->member_count - i;
-	*/
-	for (uint32_t i = 0; i < contract->member_count; i++) {
-		if (contract->members[i] == node)
-			return 1;
-	}
-	return evidence->grants[grant].holder == node;
-}
-
-static int keeps_contract(const struct vouch_evidence *evidence, uint32_t grant)
-{
-	const struct vouch_contract *offered = &evidence->offer.contract;
-	const uint32_t k = evidence->grants[grant].contract.k;
-
-	if (k == 0)
-		return 1;
-	/*@
-	  loop invariant 0 <= i <= offered->member_count;
-	  loop invariant OfferedTakePart(evidence, grant, i);
-	  loop assigns i;
-	  loop variant offered->member_count - i;
-	*/
-	for (uint32_t i = 0; i < offered->member_count; i++) {
-		if (!vouch__takes_part(evidence, grant, offered->members[i]))
-			return 0;
-	}
-	return k <= offered->k &&
-	       vouch__takes_part(evidence, grant, evidence->request.candidate);
-}
-
-static int is_foreseeable(const struct vouch_evidence *evidence, uint32_t grant,
-			  uint8_t node)
-{
-	return evidence->grants[grant].holder != node &&
-	       !vouch__has_seal(evidence, grant) &&
-	       !vouch__is_disowned(evidence, grant) &&
-	       keeps_contract(evidence, grant);
-}
-
+/* A last primary that misses its successor would still count as verified. A
+ * member of release 0.4.0 relies on its own CIB. */
 int vouch__may_miss(const struct vouch_evidence *evidence, uint8_t node)
 {
 	if (node == evidence->request.candidate ||
@@ -125,19 +15,10 @@ int vouch__may_miss(const struct vouch_evidence *evidence, uint8_t node)
 	     evidence->nodes[node].unclean == VOUCH_NO) ||
 	    vouch__is_asserted(evidence, node, vouch__newest_epoch(evidence)))
 		return 1;
-	/*@
-	  loop invariant 0 <= i <= evidence->grant_count;
-	  loop invariant \forall integer g; 0 <= g < i &&
-	    MayBeLast(evidence, g) ==> Foreseeable(evidence, g, node);
-	  loop assigns i;
-	  loop variant evidence->grant_count - i;
-	*/
-	for (uint32_t i = 0; i < evidence->grant_count; i++) {
-		if (vouch__may_be_last(evidence, i) &&
-		    !is_foreseeable(evidence, i, node))
-			return 0;
-	}
-	return evidence->claim.kind == VOUCH_KIND_PROMOTION;
+	return evidence->witnesses.condition == VOUCH_PRESENT &&
+	       evidence->witnesses.nodes[node].earlier_release != VOUCH_YES &&
+	       !vouch__may_be_last_holder(evidence, node) &&
+	       !vouch__pair_needs_receipt(evidence);
 }
 
 int vouch__is_received(const struct vouch_receipt *receipt)

@@ -172,20 +172,20 @@ ROW(OFFER_UNPINNED, STAY, WAIT, "The server on @n runs without the synchronous r
     "@n lacks replication settings", "On @c, run:", "crm_resource --restart --resource @r --node @c")
 
 /* --- witnesses --- */
-ROW(WITNESS_ABSENT, STAY, 0, "@n may have been promoted later, and too few nodes are available to rule that out.",
+ROW(WITNESS_ABSENT, RECHECK, 0, "@n may have been promoted later, and too few nodes are available to rule that out.",
     "@n may have later commits")
-ROW(WITNESS_FORGETFUL, STAY, 0, "@n may have been promoted later, and may have lost its records of that promotion.",
+ROW(WITNESS_FORGETFUL, RECHECK, 0, "@n may have been promoted later, and may have lost its records of that promotion.",
     "@n may have had later commits")
 ROW(INFORMED_UNCLEAN, STAY, 0, "@n is unclean, and could keep running without learning of the promotion.", "@n is unclean",
     "To fence @n, run:", "stonith_admin --fence @n")
-ROW(INFORMED_VOTER, STAY, 0, "@n runs Corosync without Pacemaker, and would not learn of the promotion.",
-    "@n runs Corosync without Pacemaker", "Start Pacemaker on @n, or stop Corosync there.")
+ROW(INFORMED_VOTER, RECHECK, 0, "@n runs Corosync without Pacemaker, and no majority can record the promotion without it.",
+    "@n runs Corosync without Pacemaker", "Start Pacemaker on @n.")
+ROW(INFORMED_MINORITY, RECHECK, 0, "@n is offline, and no majority can record the promotion without it.", "no majority without @n",
+    "Start @n. If it is powered off, and will start only while @c is online, run on @c:", "vouch assert-down @n --reason=TEXT")
 ROW(STILL_CONNECTED, WAIT, 0, "@n has not confirmed that it has disconnected from the former primary.",
     "@n may still follow the former primary", "Let Pacemaker manage the server on @n.")
 ROW(SUSPENDED_ALONE, RECHECK, 0, "@c was suspended, and @n may have acknowledged commits alone in the meantime.",
     "@n may have continued alone", "Start @n.")
-ROW(EXPECTED_NOT, STAY, 0, "@n was the primary, and no standby has ever been eligible for promotion.",
-    "no standby was ever eligible", "Start PostgreSQL on @n.", ADVICE(MAY_LACK))
 ROW(ATTRIBUTED_NOT, STAY, 0, "@n may have commits of a later primary that @c lacks.", "@n may have commits that @c lacks",
     "Start the nodes that are offline.", ADVICE(MAY_LACK))
 

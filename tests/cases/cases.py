@@ -2039,7 +2039,7 @@ def site_case(name, expect, kind, base=(), voters=(), **facts):
         for node in voters:
             d["nodes"][node].pop("online", None)
         if kind == "promotion":
-            d["witnesses"] = {"condition": "present", "nodes": [{"uninterrupted": "no"} for _ in d["nodes"]]}
+            d["witnesses"] = {"condition": "present", "nodes": [{"journal": "yes", "uninterrupted": "no"} for _ in d["nodes"]]}
         d["site"] = copy.deepcopy({"condition": "present", "own": site_state(), "sure": "yes", **dict(base), **facts})
         if kind in ("site-cede", "site-yield", "site-take"):
             d["site"].setdefault("witnesses", {"members": 3, "online": 3, "count": 3})

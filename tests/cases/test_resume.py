@@ -91,13 +91,18 @@ def returns_alone(k: int, has_crashed: bool = True) -> dict:
 
 resume("suspended-primary-returns", "permit", lambda: returns_alone(0), suspended="yes")
 resume("suspended-during-a-switchover", "veto 855", lambda: returns_alone(0, has_crashed=False), suspended="yes")
-resume("suspended-during-the-lowering", "veto 855", lambda: returns_alone(1), suspended="yes")
+
+
+@case("resume-suspended-during-the-lowering", "veto 855", lambda: returns_alone(1))
+def _(d):
+    uninterrupted(claimed(d), 0, 1, 2)
+    d["resume"] = {"order": 4, "nodes": [{}, DISCONNECTED, DISCONNECTED], "suspended": "yes"}
 
 
 @case("resume-suspended-beside-a-silent-journal", "veto 855", same_holder)
 def _(d):
     set_k(d, 1)
-    uninterrupted(claimed(d), 1, 2)
+    uninterrupted(claimed(d), 0, 1, 2)
     d["witnesses"]["nodes"][2].pop("journal", None)
     d["resume"] = {"suspended": "yes"}
 

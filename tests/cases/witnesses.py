@@ -68,7 +68,7 @@ def only_votes(d: Evidence, node: int) -> None:
 
 @case("two-of-three", "permit", synchronous)
 def _(d: Evidence) -> None:
-    """A commit of a later epoch would be on n1 or n2."""
+    """A later grant would be in the journal of n1 or n2."""
 
 
 @case("two-of-three-without-a-report", "veto 540", synchronous)
@@ -83,9 +83,9 @@ def _(d: Evidence) -> None:
     reinstalled(d)
 
 
-@case("beside-a-recloned-node", "veto 700", synchronous)
+@case("beside-a-recloned-node", "permit", synchronous)
 def _(d: Evidence) -> None:
-    """n2 may have acknowledged commits before it journalled their grant."""
+    """n2 has kept its journal, which would have a later grant."""
     d["nodes"][1]["probe"]["incarnation"] = "new"
 
 
@@ -95,9 +95,9 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][1]["holder"] = "n3"
 
 
-@case("beside-a-later-timeline", "veto 700", synchronous)
+@case("beside-a-later-timeline", "permit", synchronous)
 def _(d: Evidence) -> None:
-    """A commit can precede its epoch's row."""
+    """No journal has a grant for that timeline, so it has no acknowledged commit."""
     d["nodes"][1]["probe"].update(timeline=2, history=[{"timeline": 1, "end_lsn": old.LSN_OLD}])
 
 
@@ -123,9 +123,9 @@ def _(d: Evidence) -> None:
     left_alone(d, by_majority="yes", voters=1)
 
 
-@case("uninterrupted-beside-a-majority-of-voters", "permit", synchronous)
+@case("uninterrupted-beside-a-majority-of-voters", "veto 700", synchronous)
 def _(d: Evidence) -> None:
-    """Any partition with quorum has a node in common with this one."""
+    """The voters store no grant, so quorum shows nothing."""
     left_alone(d, by_majority="yes", voters=7)
 
 
@@ -165,9 +165,9 @@ def _(d: Evidence) -> None:
     d["own"].update(ended_epoch=1, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
 
 
-@case("uninterrupted-contract-change-beside-a-reinstalled-voter", "permit", synchronous)
+@case("uninterrupted-contract-change-beside-a-reinstalled-voter", "veto 710", synchronous)
 def _(d: Evidence) -> None:
-    """The operator has changed the contract of the running primary in this ring."""
+    """The operator has changed the contract in this ring, but the grant would get no majority."""
     uninterrupted(d)
     reinstalled(d)
     d["own"].update(ended_epoch=0, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
@@ -203,9 +203,9 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][2] = {"removed": "yes"}
 
 
-@case("majority-beside-a-replaced-cib", "veto 700", old.fenced)
+@case("majority-beside-a-replaced-cib", "permit", old.fenced)
 def _(d: Evidence) -> None:
-    """n2, n4 and n5 are a majority with intact records, but only n2 and n3 show their WAL."""
+    """n2, n4 and n5 are a majority with intact records."""
     d["witnesses"]["doubted"] = 1
     d["witnesses"]["nodes"][2]["generation"] = 0
     for number in 4, 5:
@@ -252,7 +252,7 @@ def _(d: Evidence) -> None:
 
 @case("asynchronous-never-sealed", "permit", asynchronous)
 def _(d: Evidence) -> None:
-    """No other node could prove coverage."""
+    """The majority does not depend on k."""
 
 
 @case("asynchronous-after-a-void-grant", "permit", asynchronous)
@@ -261,30 +261,10 @@ def _(d: Evidence) -> None:
     d["grants"].append(old.void(2, follows=1))
 
 
-@case("asynchronous-sealed", "veto 700", asynchronous)
+@case("asynchronous-sealed", "permit", asynchronous)
 def _(d: Evidence) -> None:
-    """n3 may have taken over from the seal, and acknowledged alone."""
-    d["witnesses"]["sealed_epoch"] = 1
-
-
-@case("asynchronous-with-a-damaged-seal", "veto 700", asynchronous)
-def _(d: Evidence) -> None:
-    """The seal in the CIB may be of the last epoch."""
-    d["seal"] = {"condition": "malformed"}
-
-
-@case("asynchronous-sealed-in-the-cib", "veto 700", asynchronous)
-def _(d: Evidence) -> None:
-    """The CIB has a later seal than the journal."""
-    d["seal"] = {**old.sealed()["seal"], "epoch": 2}
-    d["witnesses"]["sealed_epoch"] = 1
-
-
-@case("asynchronous-sealed-in-both-places", "veto 700", asynchronous)
-def _(d: Evidence) -> None:
-    """The journal and the CIB have the same seal."""
+    """n3 could have taken over from the seal only with n1 or n2."""
     d["seal"] = old.sealed()["seal"]
-    d["witnesses"]["sealed_epoch"] = 1
 
 
 @case("asynchronous-sealed-all-present", "permit", old.same_holder)
@@ -314,9 +294,9 @@ def _(d: Evidence) -> None:
     d["witnesses"]["doubted"] = 100
 
 
-@case("successor-never-admitted", "veto 712", old.sealed)
+@case("successor-never-admitted", "permit", old.sealed)
 def _(d: Evidence) -> None:
-    """n1 would later take itself for the only node with the data."""
+    """n1 has confirmed the grant, and does not take itself for the only node with the data."""
     uninterrupted(d, 1)
     del d["admissions"][1:]
 
@@ -325,17 +305,9 @@ def rows_unread(d: Evidence) -> None:
     d.update(rows={"condition": "absent"}, contracts=[], admissions=[])
 
 
-@case("successor-with-unread-rows", "veto 712", old.sealed)
+@case("successor-with-unread-rows", "permit", old.sealed)
 def _(d: Evidence) -> None:
-    """A failed query does not show that n1 has admitted a standby."""
-    uninterrupted(d, 1)
-    rows_unread(d)
-
-
-@case("successor-with-unread-rows-and-a-void-grant", "veto 712", old.sealed)
-def _(d: Evidence) -> None:
-    """The void grant gave n2 no authority."""
-    d["grants"].append(old.grant(2, "n2", outcome="void", members=("n1", "n3"), inc="i2"))
+    """The seal and the journals need no rows."""
     uninterrupted(d, 1)
     rows_unread(d)
 
@@ -355,7 +327,7 @@ def _(d: Evidence) -> None:
 
 @case("beside-a-voter", "permit", old.sealed)
 def _(d: Evidence) -> None:
-    """With k=0 a later cold start needs every member."""
+    """n1 and n2 are a majority."""
     uninterrupted(d, 1)
     only_votes(d, 2)
     d["offer"]["contract"] = old.contract(0, ())
@@ -370,9 +342,9 @@ def _(d: Evidence) -> None:
     d["offer"]["contract"] = old.contract(0, ())
 
 
-@case("lowering-between-voters", "veto 710", old.sealed)
+@case("lowering-between-voters", "veto 700", old.sealed)
 def _(d: Evidence) -> None:
-    """n1 and n3 would still count on the old contract."""
+    """n1 and n3 may have a grant that n2 has missed."""
     uninterrupted(d, 1)
     only_votes(d, 0)
     only_votes(d, 2)
@@ -382,7 +354,7 @@ def _(d: Evidence) -> None:
     d["offer"]["contract"] = old.contract(0, ())
 
 
-@case("alone-beside-a-fenced-voter", "veto 710", old.sealed)
+@case("alone-beside-a-fenced-voter", "veto 700", old.sealed)
 def _(d: Evidence) -> None:
     """Corosync has yet to notice that n1 and n3 are off. They would use the same epoch later."""
     uninterrupted(d, 1)
@@ -391,7 +363,7 @@ def _(d: Evidence) -> None:
         d["nodes"][node]["online"] = "no"
 
 
-@case("alone-between-voters", "veto 710", old.sealed)
+@case("alone-between-voters", "veto 700", old.sealed)
 def _(d: Evidence) -> None:
     """n1 and n3 would give the same number out again."""
     uninterrupted(d, 1)
@@ -410,36 +382,19 @@ def two_of_five() -> Evidence:
     return d
 
 
-@case("minority-that-can-commit", "permit", two_of_five)
+@case("minority-that-can-commit", "veto 700", two_of_five)
 def _(d: Evidence) -> None:
-    """With k=1, rule 700 keeps the three voters from going on without n2 and n3."""
+    """The three voters could go on without n2 and n3."""
     uninterrupted(d, 1)
 
 
-@case("minority-that-cannot-commit", "veto 710", two_of_five)
+@case("alone-beside-a-revoked-voter", "veto 700", old.fenced)
 def _(d: Evidence) -> None:
-    """With k=2, the three voters could go on, and would use the same epoch."""
-    uninterrupted(d, 1)
-    d["offer"]["contract"] = old.contract(2, ("n1", "n3"))
-
-
-@case("alone-beside-a-revoked-voter", "permit", old.fenced)
-def _(d: Evidence) -> None:
-    """n2 is the whole synchronous set."""
+    """n2 is the whole synchronous set, but no majority."""
     uninterrupted(d, 1)
     only_votes(d, 2)
     for record in d["grants"] + d["contracts"]:
         record["contract"] = old.contract(1, ("n2",))
-
-
-@case("alone-again-beside-a-revoked-voter", "veto 710", old.fenced)
-def _(d: Evidence) -> None:
-    """Epoch 3 of n2 would seem newer than an epoch 2 of n1 and n3."""
-    uninterrupted(d, 1)
-    only_votes(d, 2)
-    for record in d["grants"] + d["contracts"]:
-        record["contract"] = old.contract(1, ("n2",))
-    d["grants"].append(old.grant(2, "n2", outcome="void", members=("n1", "n3"), inc="i2"))
 
 
 def unknown_epoch(d: Evidence) -> None:
@@ -468,14 +423,6 @@ def _(d: Evidence) -> None:
     d["grants"][2] = old.grant(3, "n1", outcome="open", k=2, inc="former")
 
 
-@case("successor-beside-two-incarnations-of-one-node", "veto 712", old.sealed)
-def _(d: Evidence) -> None:
-    """Two admissions of n1 are still those of one node."""
-    uninterrupted(d, 1)
-    first = next(one for one in d["admissions"] if one["node"] == "n1")
-    d["admissions"] = [dict(first, incarnation="i0"), dict(first, serial=9)]
-
-
 def stopped(d: Evidence, incarnation: str, epoch: int) -> None:
     reinstalled(d)
     d["nodes"][1]["operations"].update(last="stop", last_result="ok")
@@ -483,20 +430,10 @@ def stopped(d: Evidence, incarnation: str, epoch: int) -> None:
                                 "end_lsn": old.LSN_OLD}
 
 
-@case("beside-a-stopped-standby", "permit", synchronous)
+@case("beside-a-stopped-standby", "veto 700", synchronous)
 def _(d: Evidence) -> None:
-    """The recorded end of an admitted data directory replaces the answer of its server."""
+    """The recorded end of its WAL does not replace its journal."""
     stopped(d, "i2", 1)
-
-
-@case("beside-a-stopped-standby-that-was-recloned", "veto 700", synchronous)
-def _(d: Evidence) -> None:
-    stopped(d, "i9", 1)
-
-
-@case("beside-a-stopped-standby-without-an-epoch", "veto 700", synchronous)
-def _(d: Evidence) -> None:
-    stopped(d, "i2", 0)
 
 
 def all_returned() -> Evidence:
@@ -515,20 +452,20 @@ def _(d: Evidence) -> None:
     old.note(d, lsn=old.LSN_OLD)
 
 
-@case("beside-a-rolled-back-journal", "veto 700", all_returned)
+@case("beside-a-rolled-back-journal", "permit", all_returned)
 def _(d: Evidence) -> None:
-    """The rollback may have removed a grant of n3."""
+    """The rollback may have removed a grant of n3, but n1 or n2 would have it too."""
     old.note(d, lsn=old.LSN_AHEAD)
 
 
-@case("beside-a-journal-from-before-a-reclone", "veto 700", all_returned)
+@case("beside-a-journal-from-before-a-reclone", "permit", all_returned)
 def _(d: Evidence) -> None:
     """n3 was rolled back to the incarnation before the recorded one."""
     old.note(d, lsn=old.LSN_AHEAD)
     d["nodes"][2]["noted"].update(incarnation="later", before=d["nodes"][2]["probe"]["incarnation"])
 
 
-@case("beside-a-damaged-record", "veto 700", all_returned)
+@case("beside-a-damaged-record", "permit", all_returned)
 def _(d: Evidence) -> None:
     """The record may have shown that n3 was rolled back."""
     d["nodes"][2]["noted"] = {"condition": "malformed"}
@@ -545,3 +482,106 @@ def _(d: Evidence) -> None:
     """A server without an incarnation shows no rollback."""
     old.note(d, lsn=old.LSN_OLD)
     del d["nodes"][2]["probe"]["incarnation"]
+
+
+def declare_down(d: Evidence, *names: str) -> None:
+    d["assertions"] = [{"node": name, "epoch": 1, "operator_name": "root", "reason": "it is off"} for name in names]
+
+
+@case("asynchronous-primary-alone", "veto 710", asynchronous)
+def _(d: Evidence) -> None:
+    """n1 can have no successor, but n2 and n3 could later start without its next grant."""
+    left_alone(d, by_majority="no", voters=3)
+
+
+@case("asynchronous-primary-alone-by-an-assertion", "permit", asynchronous)
+def _(d: Evidence) -> None:
+    """The operator answers for n2."""
+    left_alone(d, by_majority="no", voters=3)
+    declare_down(d, "n2")
+
+
+@case("synchronous-primary-alone-by-an-assertion", "veto 700", synchronous)
+def _(d: Evidence) -> None:
+    """An assertion does not show that n2 and n3 have not continued after a false fencing."""
+    left_alone(d, by_majority="no", voters=3)
+    declare_down(d, "n2", "n3")
+
+
+@case("earlier-release-offline", "permit", synchronous)
+def _(d: Evidence) -> None:
+    """n3 needed no majority, but n1 or n2 would have acknowledged its commits."""
+    d["witnesses"]["nodes"][2] = {"earlier_release": "yes"}
+
+
+@case("earlier-release-offline-and-asynchronous", "veto 700", asynchronous)
+def _(d: Evidence) -> None:
+    """n3 may have taken over from a seal without a majority, and acknowledged commits alone."""
+    d["witnesses"]["nodes"][2] = {"earlier_release": "yes"}
+
+
+@case("earlier-release-offline-beside-an-uninterrupted-primary", "permit", asynchronous)
+def _(d: Evidence) -> None:
+    """n3 would have needed the receipt of n1."""
+    uninterrupted(d)
+    d["witnesses"]["nodes"][2] = {"earlier_release": "yes"}
+
+
+def with_fourth() -> Evidence:
+    """n1 was fenced. n4 is online, and has no records."""
+    d: Evidence = old.fenced()
+    d["nodes"].append(old.node("n4", 4))
+    d["nodes"][3]["operations"] = dict(d["nodes"][1]["operations"], last="stop")
+    for view in ("before", "after"):
+        d[view]["members"].append(4)
+    return d
+
+
+@case("failover-before-a-new-member-has-joined", "permit", with_fourth)
+def _(d: Evidence) -> None:
+    """The last grant does not list n4, and n2 and n3 are a majority of the others."""
+    uninterrupted(d, 1, 2)
+    d["witnesses"]["nodes"][3] = {"removed": "yes"}
+
+
+@case("failover-by-half-of-the-members", "veto 710", with_fourth)
+def _(d: Evidence) -> None:
+    """n2 and n3 would know any later grant, but n4 was reinstalled."""
+    uninterrupted(d, 1, 2)
+    d["witnesses"]["nodes"][3] = {"journal": "no"}
+
+
+@case("failover-by-half-of-the-members-and-an-assertion", "permit", with_fourth)
+def _(d: Evidence) -> None:
+    uninterrupted(d, 1, 2)
+    d["witnesses"]["nodes"][3] = {"journal": "no"}
+    declare_down(d, "n1")
+
+
+@case("half-of-the-members-after-a-restart", "veto 700", with_fourth)
+def _(d: Evidence) -> None:
+    """n1 and n4 may have continued while n2 and n3 were declared down."""
+    d["witnesses"]["nodes"][3] = {"journal": "no", "uninterrupted": "no"}
+    declare_down(d, "n1")
+
+
+def both_reinstalled(d: Evidence) -> None:
+    for node in 1, 2:
+        del d["nodes"][node]["probe"]
+        d["nodes"][node]["operations"].update(last="monitor", last_result="not-running")
+        d["witnesses"]["nodes"][node]["journal"] = "no"
+    for view in ("before", "after"):
+        d[view].update(by_majority="yes", voters=3)
+
+
+@case("more-than-k-reinstalled", "veto 700", all_returned)
+def _(d: Evidence) -> None:
+    """n2 and n3 may have had every copy of a later commit."""
+    both_reinstalled(d)
+
+
+@case("three-before-the-first-join", "permit", all_returned)
+def _(d: Evidence) -> None:
+    """n2 and n3 never had the data."""
+    both_reinstalled(d)
+    del d["admissions"][1:]

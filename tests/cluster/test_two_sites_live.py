@@ -80,7 +80,7 @@ def pending(report: Report) -> None:
 
 
 def lost(report: Report) -> None:
-    """The lowering is announced, because n3 does not stream. Site a later returns without the node that announced it."""
+    """The contract is lowered while n3 does not stream. Site a later returns without the node that lowered it."""
     with sites.two_sites("sl", *live.MODULE) as it:
         k_set(report, it, "n1", 2)
         it.block("n3", "n1")
@@ -88,7 +88,6 @@ def lost(report: Report) -> None:
         k_set(report, it, "n1", 1)
         it.unblock("n3")
         sites.whole(it)
-        report.check("lost: the change was announced", "amendment" in it.on("n2", "cat", sites.STATE + "announcement").stdout)
         sites.power(it, "off", *SITES["a"])
         signing.sign(it, named(it), "vouch site lost a", "a").check_returncode()
         it.wait_for("site b has a primary", lambda: it.promoted() in SITES["b"])

@@ -82,20 +82,24 @@ def beside_reinstalled(report, it):
     returns(report, it, "reinstalled", new, "later", 500)
 
 
+def needs_majority(report, it, name, candidate, before):
+    it.wait_for(candidate + " is asked", lambda: it.promoted() or len(it.decisions(candidate)) > before)
+    report.check(name + ": one of three members is not promoted", it.promoted() is None and it.verdict(candidate)["rule"] == 700,
+                 it.verdict(candidate)["why"])
+
+
 def beside_voter(report, it):
     old, new, third = roles(it)
-    before = len(it.decisions(old))
+    commit(it, old, "voter", 300)
+    before = len(it.decisions(new))
     pacemaker_stop(it, third)
     ban(it, new, new)
     pacemaker_stop(it, old)
     unban(it, new)
-    it.wait_for(new + " takes over", lambda: it.promoted() == new)
-    commit(it, new, "voter", 300)
-    power(it, "off", new)
-    for node in (old, third):
-        pacemaker_start(it, node)
-    vetoed(report, it, "voter", old, before, "voter", new)
-    returns(report, it, "voter", new, "voter", 300)
+    needs_majority(report, it, "voter", new, before)
+    pacemaker_start(it, third)
+    report.check("voter: a second member ends the veto", it.becomes(lambda: it.promoted() and rows(it, it.promoted(), "voter") == 300))
+    pacemaker_start(it, old)
 
 
 def after_lost_write(report, it):
@@ -127,19 +131,18 @@ def after_lost_write(report, it):
 
 def after_lowered_votes(report, it):
     old, new, third = roles(it)
-    before = len(it.decisions(old))
+    commit(it, old, "votes", 300)
+    before = len(it.decisions(new))
     pacemaker_stop(it, third)
     ban(it, new, new)
     pacemaker_stop(it, old)
     power(it, "off", old, third)
     it.wait_for(new + " has quorum alone", lambda: it.on(new, "corosync-quorumtool", "-e", "1"))
     unban(it, new)
-    it.wait_for(new + " takes over", lambda: it.promoted() == new)
-    commit(it, new, "votes", 300)
-    power(it, "off", new)
+    needs_majority(report, it, "lowered votes", new, before)
     power(it, "on", old, third)
-    vetoed(report, it, "lowered votes", old, before, "votes", new)
-    returns(report, it, "lowered votes", new, "votes", 300)
+    report.check("lowered votes: the other members end the veto",
+                 it.becomes(lambda: it.promoted() and rows(it, it.promoted(), "votes") == 300))
 
 
 def after_raised_admin_epoch(report, it):
@@ -171,7 +174,7 @@ def after_raised_admin_epoch(report, it):
 
 def synchronous(report):
     with lab("ws", "--frugal") as it:
-        cold_start(report, it, "synchronous", "WITNESS_ENOUGH")
+        cold_start(report, it, "synchronous", "WITNESS_MAJORITY")
         beside_reinstalled(report, it)
 
 
@@ -209,7 +212,7 @@ def asynchronous(report):
         beside_voter(report, it)
         after_lost_write(report, it)
         after_lowered_votes(report, it)
-        cold_start(report, it, "asynchronous", "WITNESS_UNSEALED")
+        cold_start(report, it, "asynchronous", "WITNESS_MAJORITY")
 
 
 def pair(report):

@@ -335,21 +335,12 @@ static uint64_t announced_by_n1(const char *note_of_n3)
 	return evidence.witnesses.nodes[0].announced;
 }
 
-static void a_missing_testimony_may_hide_an_announcement(void **state)
-{
-	(void)state;
-	assert_int_equal(announced_by_n1(NULL), INT64_MAX - 1);
-	assert_int_equal(announced_by_n1("{\"granted\":{\"generation\":1,"
-					 "\"grants\":[],\"admits\":1}}"),
-			 0);
-}
-
 static void a_published_announcement_is_read(void **state)
 {
 	const struct vouch_testimony sent = { .journal = VOUCH_YES,
 					      .uninterrupted = VOUCH_NO,
 					      .stores_announcements = 1,
-					      .announcement = { 7, "n1", 0 } };
+					      .announcement = { 7, "n1" } };
 	struct json_object *json = json_object_new_object();
 
 	(void)state;
@@ -507,25 +498,24 @@ static void release_0_4_0_needs_the_parameter_for_a_live_change(void **state)
 	assert_null(vouch__unamendable_member(&trial.config, &notes));
 }
 
-static void an_amendment_ends_its_announcement(void **state)
+static void a_silent_member_has_its_last_release(void **state)
 {
-	const struct vouch_testimony sent = { .journal = VOUCH_YES,
-					      .stores_announcements = 1,
-					      .announcement = { 1, "n1", 3 } };
-	const struct vouch_announcement later = { 1, "n1", 5 },
-					any = { 1, "n1", 0 };
+	const struct vouch_testimony current = { .defaults_to_module = 1 };
+	const struct vouch_testimony earlier = { .journal = VOUCH_YES };
+	struct vouch_node_witness members[3] = { 0 };
 
 	(void)state;
-	assert_false(vouch__announcement_includes(&sent.announcement, &later));
-	assert_false(vouch__announcement_includes(&sent.announcement, &any));
-	assert_true(vouch__announcement_includes(&any, &later));
-	publish("n3", &sent);
-	for (int is_known = 0; is_known <= 1; is_known++) {
-		amend(&world_now.grants[0], 1, 1);
-		assert_true(is_covered());
-		assert_int_equal(collected.witnesses.nodes[0].announced,
-				 !is_known);
-	}
+	publish("n1", &current);
+	publish("n3", &current);
+	agent_checks(1);
+	notes.count = 0;
+	publish("n3", &earlier);
+	agent_checks(1);
+	notes.count = 0;
+	vouch__earlier_releases_mark(&trial.config, &notes, members);
+	assert_int_not_equal(members[0].earlier_release, VOUCH_YES);
+	assert_int_not_equal(members[1].earlier_release, VOUCH_YES);
+	assert_int_equal(members[2].earlier_release, VOUCH_YES);
 }
 
 static void an_earlier_release_reads_a_disowned_grant(void **state)
@@ -561,14 +551,13 @@ int main(void)
 		TEST(only_a_release_before_0_4_0_is_refused),
 		TEST(only_a_primary_rebuilds_a_damaged_file),
 		TEST(the_cib_of_another_setup_is_not_witnessed),
-		TEST(a_missing_testimony_may_hide_an_announcement),
 		TEST(a_published_announcement_is_read),
 		TEST(the_newest_amendment_binds_a_candidate),
 		TEST(a_testimony_has_what_the_cib_lost),
 		TEST(a_void_claim_hides_no_rival_in_a_testimony),
 		TEST(a_primary_in_another_partition_makes_no_witness),
 		TEST(release_0_4_0_needs_the_parameter_for_a_live_change),
-		TEST(an_amendment_ends_its_announcement),
+		TEST(a_silent_member_has_its_last_release),
 		TEST(an_earlier_release_reads_a_disowned_grant),
 	};
 

@@ -37,19 +37,6 @@ static void k_members_must_have_flushed_the_barrier(void **state)
 	assert_false(vouch__is_replicated(&facts));
 }
 
-static void a_pending_change_needs_receipts(void **state)
-{
-	struct vouch_evidence *evidence =
-		evidence_of(case_find("without-restart-mixed-senders"));
-
-	(void)state;
-	assert_true(vouch__is_amid_change(evidence, 2));
-	assert_false(vouch__is_amid_change(evidence, 3));
-	evidence->contracts[1].serial++;
-	assert_false(vouch__is_amid_change(evidence, 2));
-	free(evidence);
-}
-
 static void each_objection_prevents_a_change(void **state)
 {
 	struct vouch_evidence *evidence =
@@ -136,7 +123,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_stale_process_or_another_run_is_not_applied),
 		cmocka_unit_test(k_members_must_have_flushed_the_barrier),
-		cmocka_unit_test(a_pending_change_needs_receipts),
 		cmocka_unit_test(each_objection_prevents_a_change),
 		cmocka_unit_test(only_the_primary_site_changes_its_contract),
 		cmocka_unit_test(only_a_later_promotion_ends_a_raise),

@@ -36,12 +36,12 @@ static struct vouch_evidence *with_two_grants(const char *name)
 	return evidence;
 }
 
-/* P6-S1: a contract with k = 0 makes rule 700 ask for more, until its epoch has
- * ended. */
+/* P6-S1: beside release 0.4.0, a contract with k = 0 needs more witnesses,
+ * until its epoch has ended. */
 static void only_a_current_contract_needs_more_witnesses(void **state)
 {
 	struct vouch_evidence *evidence =
-		evidence_of(case_find("history-abandoned-journal"));
+		evidence_of(case_find("witness-earlier-release-offline"));
 	struct vouch_contract_row *row =
 		&evidence->contracts[evidence->contract_count++];
 
@@ -57,21 +57,15 @@ static void only_a_current_contract_needs_more_witnesses(void **state)
 	free(evidence);
 }
 
-/* P6-S1: a weaker contract in the WAL needs more witnesses, and the ring of a
- * crash is only one with the same leader. */
-static void witnesses_follow_the_contract_and_the_ring(void **state)
+/* P6-S1: the ring of a crash is only one with the same leader. */
+static void a_witness_behind_a_fabric_fence_needs_the_ring(void **state)
 {
-	struct vouch_evidence *evidence =
-		evidence_of(case_find("witness-two-of-three"));
+	struct vouch_evidence *evidence = evidence_of(
+		case_find("witness-uninterrupted-behind-a-fabric-fence"));
 
 	(void)state;
-	assert_int_equal(reason_of(evidence, VOUCH_RULE_WITNESSED),
-			 VOUCH_R_WITNESS_ENOUGH);
-	evidence->contracts[0].contract.k = 0;
-	assert_false(vouch__witness_rules(evidence, &verdict));
-
-	evidence->witnesses.nodes[0].uninterrupted = VOUCH_YES;
-	evidence->fencing.timer = VOUCH_UNKNOWN;
+	verdict.finding_count = 0;
+	evidence->witnesses.count = evidence->node_count = 2;
 	evidence->own.ended_ring = evidence->after.ring_seq;
 	evidence->own.ended_leader = evidence->after.ring_leader + 1;
 	assert_false(vouch__witness_rules(evidence, &verdict));
@@ -123,19 +117,19 @@ static void every_grant_is_compared_with_a_witness(void **state)
 		evidence->grants[i].holder = 2;
 		assert_int_equal(reason_of(evidence, VOUCH_RULE_WITNESSED),
 				 i < 2 ? VOUCH_R_WITNESS_ABSENT
-				       : VOUCH_R_WITNESS_ENOUGH);
+				       : VOUCH_R_WITNESS_MAJORITY);
 		free(evidence);
 	}
 }
 
-/* P6-S1: the weakest grant that is not void determines how many witnesses
- * suffice. */
+/* P6-S1: beside release 0.4.0, the weakest grant that is not void determines
+ * how many witnesses suffice. */
 static void every_grant_can_weaken_the_contract(void **state)
 {
 	(void)state;
 	for (int i = 0; i < 2; i++) {
 		struct vouch_evidence *evidence =
-			with_two_grants("witness-two-of-three");
+			with_two_grants("witness-earlier-release-offline");
 
 		evidence->grants[i].contract.k = 0;
 		evidence->grants[i].outcome = VOUCH_GRANT_DISOWNED;
@@ -143,24 +137,7 @@ static void every_grant_can_weaken_the_contract(void **state)
 				 VOUCH_R_WITNESS_ABSENT);
 		evidence->grants[i].outcome = VOUCH_GRANT_VOID;
 		assert_int_equal(reason_of(evidence, VOUCH_RULE_WITNESSED),
-				 VOUCH_R_WITNESS_ENOUGH);
-		free(evidence);
-	}
-}
-
-/* P6-S1: nodes that only vote must not miss a grant that lowers a contract. */
-static void every_grant_can_be_lowered(void **state)
-{
-	(void)state;
-	for (int i = 0; i < 3; i++) {
-		struct vouch_evidence *evidence =
-			with_two_grants("witness-lowering-between-voters");
-
-		for (int j = 0; j < 3; j++)
-			evidence->grants[j].contract.k = j == i;
-		assert_int_equal(reason_of(evidence, VOUCH_RULE_INFORMED),
-				 i < 2 ? VOUCH_R_INFORMED_VOTER
-				       : VOUCH_R_INFORMED);
+				 VOUCH_R_WITNESS_MAJORITY);
 		free(evidence);
 	}
 }
@@ -169,21 +146,16 @@ static void every_grant_can_be_lowered(void **state)
 static void only_members_are_witnesses(void **state)
 {
 	struct vouch_evidence *evidence =
-		evidence_of(case_find("witness-beside-a-recloned-node"));
-	struct vouch_admission *added =
-		&evidence->admissions[evidence->admission_count++];
+		evidence_of(case_find("witness-beside-a-reinstalled-node"));
 	const struct vouch_finding *finding;
 
 	(void)state;
 	evidence->nodes[3] = evidence->nodes[0];
 	evidence->witnesses.nodes[3] = evidence->witnesses.nodes[0];
 	evidence->witnesses.nodes[3].uninterrupted = VOUCH_YES;
-	*added = (struct vouch_admission){ .serial = 99, .node = 3 };
-	memcpy(added->incarnation, evidence->nodes[3].probe.incarnation,
-	       sizeof(added->incarnation));
 	finding = finding_of(evidence, VOUCH_RULE_WITNESSED);
 	assert_int_equal(finding->reason, VOUCH_R_WITNESS_ABSENT);
-	assert_int_equal(finding->value[0], 2);
+	assert_int_equal(finding->value[0], 1);
 	free(evidence);
 }
 
@@ -197,10 +169,11 @@ static void a_sole_member_hears_every_node(void **state)
 	(void)state;
 	evidence->nodes[0] = evidence->nodes[1];
 	evidence->nodes[1] = first;
+	evidence->witnesses.nodes[1] = evidence->witnesses.nodes[0];
 	evidence->witnesses.nodes[0].journal = VOUCH_NO;
 	evidence->request.candidate = evidence->admissions[0].node = 1;
 	assert_int_equal(reason_of(evidence, VOUCH_RULE_WITNESSED),
-			 VOUCH_R_WITNESS_SOLE);
+			 VOUCH_R_WITNESS_ALL);
 	evidence->nodes[0].online = VOUCH_NO;
 	assert_int_equal(reason_of(evidence, VOUCH_RULE_WITNESSED),
 			 VOUCH_R_WITNESS_ABSENT);
@@ -238,11 +211,11 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_current_contract_needs_more_witnesses),
-		cmocka_unit_test(witnesses_follow_the_contract_and_the_ring),
+		cmocka_unit_test(
+			a_witness_behind_a_fabric_fence_needs_the_ring),
 		cmocka_unit_test(a_writable_node_is_no_witness),
 		cmocka_unit_test(every_grant_is_compared_with_a_witness),
 		cmocka_unit_test(every_grant_can_weaken_the_contract),
-		cmocka_unit_test(every_grant_can_be_lowered),
 		cmocka_unit_test(only_members_are_witnesses),
 		cmocka_unit_test(a_sole_member_hears_every_node),
 		cmocka_unit_test(unattributed_wal_needs_a_later_grant),

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* P6-S1: which claims need receipts, and what rule 700 makes of the others. */
+/* P6-S1: which members give a receipt, and when an announcement counts. */
 #include "tests/unit/evidence_fixture.h"
 
 #include "kernel/proof/proof_receipt.h"
@@ -15,6 +15,7 @@ static struct vouch_evidence *failover(void)
 	evidence.claim.kind = VOUCH_KIND_PROMOTION;
 	evidence.request.candidate = N2;
 	evidence.node_count = 4;
+	evidence.witnesses.condition = VOUCH_PRESENT;
 	for (int i = 0; i < 4; i++) {
 		evidence.nodes[i].online = i == N1 ? VOUCH_NO : VOUCH_YES;
 		evidence.nodes[i].unclean = VOUCH_NO;
@@ -26,8 +27,6 @@ static struct vouch_evidence *failover(void)
 		.outcome = VOUCH_GRANT_DONE,
 		.contract = { VOUCH_METHOD_ANY, 1, 2, { N2, N3 } }
 	};
-	evidence.offer.contract =
-		(struct vouch_contract){ VOUCH_METHOD_ANY, 1, 2, { N1, N3 } };
 	return &evidence;
 }
 
@@ -50,39 +49,35 @@ static void an_ordinary_failover_needs_no_receipt(void **state)
 	(void)state;
 	for (uint8_t i = 0; i < evidence->node_count; i++)
 		assert_true(vouch__may_miss(evidence, i));
-	evidence->seal.condition = VOUCH_PRESENT; /* of an earlier epoch */
-	assert_true(vouch__may_miss(evidence, N3));
-	evidence->grants[0].contract.k = evidence->offer.contract.k = 0;
-	assert_true(vouch__may_miss(evidence, N3));
+	evidence->witnesses.condition = VOUCH_ABSENT;
+	assert_false(vouch__may_miss(evidence, N3));
 }
 
-static void a_weaker_contract_needs_receipts(void **state)
+static void an_earlier_release_gives_a_receipt(void **state)
 {
 	struct vouch_evidence *evidence = failover();
 
 	(void)state;
-	evidence->offer.contract.k = 0;
+	for (int i = N1; i <= N3; i++)
+		evidence->witnesses.nodes[i].earlier_release = VOUCH_YES;
 	assert_false(vouch__may_miss(evidence, N3));
 	assert_true(vouch__may_miss(evidence, N1));
 	assert_true(vouch__may_miss(evidence, N2));
-	failover()->offer.contract.members[1] = 3;
-	assert_false(vouch__may_miss(evidence, N3));
-	failover()->request.candidate = 3;
-	assert_false(vouch__may_miss(evidence, N3));
+	assert_true(vouch__may_miss(evidence, 3));
 }
 
-static void a_seal_and_a_new_branch_need_receipts(void **state)
+static void the_peer_of_two_members_gives_a_receipt(void **state)
 {
 	struct vouch_evidence *evidence = failover();
 
 	(void)state;
-	evidence->seal =
-		(struct vouch_seal){ .condition = VOUCH_PRESENT, .epoch = 1 };
+	evidence->witnesses.nodes[3].removed = VOUCH_YES;
+	assert_true(vouch__may_miss(evidence, N3));
+	evidence->witnesses.nodes[N1].removed = VOUCH_YES;
 	assert_false(vouch__may_miss(evidence, N3));
-	grant_add(failover(), 1, VOUCH_GRANT_DISOWNED);
-	assert_false(vouch__may_miss(evidence, N3));
-	failover()->claim.kind = VOUCH_KIND_ACCEPTED_LOSS;
-	assert_false(vouch__may_miss(evidence, N3));
+	failover()->witnesses.count = 2;
+	evidence->request.candidate = N1;
+	assert_false(vouch__may_miss(evidence, N2));
 }
 
 static void a_former_primary_that_may_run_gives_a_receipt(void **state)
@@ -106,12 +101,12 @@ static void only_a_possibly_last_grant_counts(void **state)
 	struct vouch_evidence *evidence = failover();
 
 	(void)state;
-	grant_add(evidence, 2, VOUCH_GRANT_OPEN)->contract.k = 2;
+	grant_add(evidence, 2, VOUCH_GRANT_OPEN)->holder = N3;
 	assert_false(vouch__may_miss(evidence, N3));
-	grant_add(evidence, 2, VOUCH_GRANT_VOID);
+	grant_add(evidence, 2, VOUCH_GRANT_VOID)->holder = N3;
 	assert_true(vouch__may_miss(evidence, N3));
 	grant_add(evidence, 3, VOUCH_GRANT_DONE);
-	evidence->grants[0].contract.k = 2;
+	evidence->grants[0].holder = N3;
 	assert_true(vouch__may_miss(evidence, N3));
 }
 
@@ -161,40 +156,6 @@ static int is_witnessed(const struct vouch_evidence *evidence)
 	return verdict.findings[0].outcome == VOUCH_HOLDS;
 }
 
-static void a_missed_failover_needs_a_successor_and_standbys(void **state)
-{
-	struct vouch_evidence *evidence = evidence_of(case_find(
-		"witness-uninterrupted-standby-may-have-missed-a-failover"));
-	struct vouch_grant *grant = &evidence->grants[0];
-
-	(void)state;
-	evidence->grant_count = 1;
-	assert_false(is_witnessed(evidence));
-	grant->outcome = VOUCH_GRANT_DISOWNED;
-	assert_true(is_witnessed(evidence));
-	grant->outcome = VOUCH_GRANT_DONE;
-	grant->contract.member_count = 1; /* n3 takes no part */
-	assert_true(is_witnessed(evidence));
-	grant->contract.member_count = 2;
-	grant_add(evidence, 2, VOUCH_GRANT_DONE)->contract.k = 2;
-	assert_true(is_witnessed(evidence));
-
-	/* Only a node that has fenced the holder can have missed its seal. */
-	evidence->grants[1].contract.k = 1;
-	evidence->seal =
-		(struct vouch_seal){ .condition = VOUCH_PRESENT, .epoch = 2 };
-	evidence->fencing.count = 2;
-	evidence->fencing.entries[0] = (struct vouch_fencing){ .node = N3 };
-	evidence->fencing.entries[1] =
-		(struct vouch_fencing){ .node = N1, .in_snapshot = VOUCH_YES };
-	assert_true(is_witnessed(evidence));
-	evidence->fencing.entries[1].in_snapshot = VOUCH_NO;
-	assert_false(is_witnessed(evidence));
-	evidence->grants[1].holder = N3;
-	assert_true(is_witnessed(evidence));
-	free(evidence);
-}
-
 static void a_promotion_ends_an_announcement(void **state)
 {
 	struct vouch_evidence *evidence =
@@ -213,14 +174,12 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_ordinary_failover_needs_no_receipt),
-		cmocka_unit_test(a_weaker_contract_needs_receipts),
-		cmocka_unit_test(a_seal_and_a_new_branch_need_receipts),
+		cmocka_unit_test(an_earlier_release_gives_a_receipt),
+		cmocka_unit_test(the_peer_of_two_members_gives_a_receipt),
 		cmocka_unit_test(a_former_primary_that_may_run_gives_a_receipt),
 		cmocka_unit_test(only_a_possibly_last_grant_counts),
 		cmocka_unit_test(silence_is_no_receipt),
 		cmocka_unit_test(half_of_the_disks_meet_every_majority),
-		cmocka_unit_test(
-			a_missed_failover_needs_a_successor_and_standbys),
 		cmocka_unit_test(a_promotion_ends_an_announcement),
 	};
 

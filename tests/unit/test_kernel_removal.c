@@ -321,17 +321,12 @@ static struct allowed whole_objections[] = {
 	/* An earlier release wrote no claim, and its rules replay its document. */
 	{ "claim.kind", "unstated", NULL, 0 },
 	/* The deleted record was the objection. */
-	{ "seal.condition", "absent", "witness-asynchronous-with-a-damaged-seal", 0 },
 	{ "history.records", "del", NULL, 0 },
 	{ "history.members", "del", "history-more-members-than-nodes", 0 },
 	{ "witnesses.nodes", "del", "witness-beside-a-node-of-another-holder", 0 },
 	/* The deletion moves a standby's testimony to the last primary. */
 	{ "witnesses.nodes", "del",
 	  "witness-uninterrupted-standby-may-have-missed-a-failover", 0 },
-	/* Zero states that an operator's change ended the epoch, and no crash. A
-	 * damaged record has no ring either. */
-	{ "own.ended_epoch", "zero",
-	  "witness-uninterrupted-primary-ended-beside-a-reinstalled-voter", 0 },
 	/* Zero states that nothing is announced. An announcement that could not
 	 * be read has the highest epoch (test_authority_witness). */
 	{ "witnesses.nodes.announced", "zero",
@@ -352,10 +347,13 @@ static struct allowed whole_objections[] = {
 	{ "witnesses.doubted", "zero",
 	  "witness-uninterrupted-with-a-replaced-cib "
 	  "witness-before-the-first-join-with-a-replaced-cib", 0 },
-	{ "witnesses.sealed_epoch", "zero", "witness-asynchronous-sealed", 0 },
-	{ "offer.contract.k", "zero",
-	  "witness-alone-between-voters witness-alone-beside-a-fenced-voter "
-	  "witness-minority-that-cannot-commit witness-alone-again-beside-a-revoked-voter", 0 },
+	/* The collector marks each member that it has not seen with this release
+	 * (test_authority_witness). */
+	{ "witnesses.nodes.earlier_release", "unknown",
+	  "witness-earlier-release-offline-and-asynchronous", 0 },
+	/* A member without a server and a report counts as restarted. */
+	{ "witnesses.nodes.uninterrupted", "unknown",
+	  "witness-uninterrupted-standby-may-have-missed-a-failover", 0 },
 };
 
 /* Not right: the kernel takes these missing or contradictory facts for harmless.
@@ -384,9 +382,6 @@ static struct allowed open_gaps[] = {
 	{ "other.probe.incarnation", "zero",
 	  "witness-beside-a-damaged-record resume-suspended-beside-an-unreadable-record "
 	  "resume-suspended-beside-a-peer-from-before-a-reclone", 0 },
-	/* Whatever its outcome, the claim of that grant has passed rule 712. */
-	{ "grants.outcome", "unknown",
-	  "witness-successor-with-unread-rows-and-a-void-grant", 0 },
 	/* A note of an earlier release does not name the life before. Then only its
 	 * position tells which came later. */
 	{ "other.noted.before", "zero", NULL, 0 },

@@ -193,7 +193,7 @@ static int changes_set(const struct vouch_policy_step *policy)
 	       policy->kind == VOUCH_KIND_RETURN;
 }
 
-/* A policy's change of k needs neither the row nor an announcement. Its raise
+/* A policy's change of k needs no row, and no majority. Its raise
  * keeps the old contract as the transitional one. It lowers only with two
  * members (rule 805), and every majority then has this node's journal. */
 static enum vouch_error_code transition_record(struct contract_setting *it)
@@ -204,11 +204,9 @@ static enum vouch_error_code transition_record(struct contract_setting *it)
 	enum vouch_error_code code;
 
 	VOUCH_TRY(cluster_check(it));
-	if (must_announce && is_alone)
-		VOUCH_TRY(vouch__amendment_announce(
-			&it->context, it->live.pending.amendment.number,
-			it->call->progress, &it->error));
-	it->live.has_row = !must_announce || !is_alone;
+	if (must_announce)
+		VOUCH_TRY(vouch__majority_check(
+			&it->context, VOUCH_NEEDS_WITNESSES, &it->error));
 	code = vouch__live_change_begin(&it->live);
 	if (is_amending(it))
 		vouch__call_changed(
@@ -291,7 +289,7 @@ const struct vouch_step contract_live_steps[] = {
 
 /* --- by a policy ---------------------------------------------------------- */
 
-/* These facts choose between the row and an announcement. */
+/* These facts show whether enough standbys can acknowledge the row. */
 static void set_facts_read(struct contract_setting *it)
 {
 	const struct vouch_contract *set = &it->live.policy->wanted;

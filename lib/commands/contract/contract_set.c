@@ -166,10 +166,9 @@ static enum vouch_error_code announce(struct contract_setting *it)
 {
 	struct vouch_contract_change change;
 
-	/* Otherwise the standbys store the announcement in their WAL. */
-	if (vouch__change_is_alone(&it->facts))
-		VOUCH_TRY(vouch__change_announce(
-			&it->context, it->call->progress, &it->error));
+	/* A member may have left during the prompt. */
+	VOUCH_TRY(vouch__majority_check(&it->context, VOUCH_NEEDS_WITNESSES,
+					&it->error));
 	vouch__call_changed(it->call,
 			    "The change of the contract is announced, but "
 			    "not complete.");
@@ -302,9 +301,8 @@ static enum vouch_error_code live_prepare(struct contract_setting *it)
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
 	VOUCH_TRY(vouch__successor_rule_out(&it->context, it->config->node,
 					    &it->error));
-	return vouch__change_is_alone(&it->facts)
-		       ? vouch__announcement_check(&it->context, 0, &it->error)
-		       : VOUCH_OK;
+	return vouch__majority_check(&it->context, VOUCH_NEEDS_WITNESSES,
+				     &it->error);
 }
 
 static enum vouch_error_code prepare(struct contract_setting *it)

@@ -666,8 +666,9 @@ static enum vouch_error_code leaver_check(struct change *it)
 				  "%s would be the only member, so no "
 				  "failover would be possible (P6-S1)",
 				  config->node);
-	/* Half of the members must store the grant that omits the node. */
-	if (vouch__announcement_check(&it->context, 0, &it->error) == VOUCH_OK)
+	/* A majority must store the grant that omits the node. */
+	if (vouch__majority_check(&it->context, VOUCH_NEEDS_WITNESSES,
+				  &it->error) == VOUCH_OK)
 		return VOUCH_OK;
 	return vouch__error_prefix(&it->error,
 				   "the removal of %s cannot be recorded",

@@ -260,7 +260,8 @@ static enum vouch_error_code stop_check(struct leave *it)
 				"--resource %s",
 				node->name, it->config->name);
 	}
-	VOUCH_TRY(vouch__announcement_check(&it->context, 0, &it->error));
+	VOUCH_TRY(vouch__majority_check(&it->context, VOUCH_NEEDS_ANY_MAJORITY,
+					&it->error));
 	return vouch__receipts_check(&it->context, &it->error);
 }
 

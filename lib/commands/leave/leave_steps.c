@@ -127,8 +127,7 @@ static enum vouch_error_code resource_stop(struct leave *it)
 {
 	enum vouch_error_code code;
 
-	VOUCH_TRY(vouch__record_announce(&it->context, it->call->progress,
-					 &it->error));
+	VOUCH_TRY(vouch__record_announce(&it->context, &it->error));
 	VOUCH_TRY(run_set(it, 0, &it->error));
 	VOUCH_TRY(stop_await(it));
 	VOUCH_TRY(leave_inspect(it));

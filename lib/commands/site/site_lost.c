@@ -260,8 +260,7 @@ static enum vouch_error_code confirmation_apply(struct site_run *it)
 	struct vouch_loss *loss = &it->loss;
 	char text[2 * VOUCH_TEXT_SIZE];
 
-	VOUCH_TRY(vouch__record_announce(&it->context, it->call->progress,
-					 &it->error));
+	VOUCH_TRY(vouch__record_announce(&it->context, &it->error));
 	VOUCH_TRY(recheck(it, loss));
 	it->branch.id = strtoull(loss->id, NULL, 16) & VOUCH_SITE_ID_MASK;
 	VOUCH_TRY(claim(it, &it->branch, 0));
@@ -348,7 +347,8 @@ static enum vouch_error_code preview(struct site_run *it)
 		vouch__site_confirm(&it->view.facts, VOUCH_SITE_ID_MASK);
 
 	VOUCH_TRY(claim(it, &branch, 0));
-	VOUCH_TRY(vouch__announcement_check(&it->context, 0, &it->error));
+	VOUCH_TRY(vouch__majority_check(&it->context, VOUCH_NEEDS_ANY_MAJORITY,
+					&it->error));
 	return site_follows(&it->view)
 		       ? cluster_is_acting(&it->context, site_soon(),
 					   &it->error)

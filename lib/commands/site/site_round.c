@@ -695,7 +695,8 @@ enum vouch_error_code site_leave(struct site_run *it, const char *request)
 	VOUCH_TRY(vouch__site_cede_ask(&it->context, &it->view.facts,
 				       site_soon(), &it->error));
 	VOUCH_TRY(vouch__receipts_check(&it->context, &it->error));
-	VOUCH_TRY(vouch__change_announce(&it->context, NULL, &it->error));
+	VOUCH_TRY(vouch__majority_check(&it->context, VOUCH_NEEDS_WITNESSES,
+					&it->error));
 	VOUCH_TRY(vouch__promoted_await(&it->context, it->config->node,
 					site_soon(), &it->error));
 	VOUCH_TRY(vouch__site_leaving_write(it->config, &leaving, &it->error));
@@ -767,8 +768,8 @@ enum vouch_error_code site_hold(struct site_run *it)
 		return VOUCH_OK;
 	}
 	if (step != VOUCH_MOVE_DEMOTE)
-		VOUCH_TRY(
-			vouch__change_announce(&it->context, NULL, &it->error));
+		VOUCH_TRY(vouch__majority_check(
+			&it->context, VOUCH_NEEDS_WITNESSES, &it->error));
 	code = step == VOUCH_MOVE_DEMOTE
 		       ? site_leave(it, VOUCH_CEDED_BY_MOVE)
 		       : vouch__site_cede(&it->context, &it->view.facts,

@@ -282,7 +282,7 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 					   it->config->node, &it->error));
 	/* The takeover needs these receipts, and clients would wait for them.
 	 */
-	return vouch__record_announce(&it->context, NULL, &it->error);
+	return vouch__record_announce(&it->context, &it->error);
 }
 
 /* --- The round. --- */

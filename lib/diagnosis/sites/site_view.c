@@ -200,19 +200,6 @@ struct testimonies {
 	struct vouch_node_witness nodes[VOUCH_NODES_MAX];
 };
 
-/* No new epoch ends the announcement of a live change. Its amendment does. */
-static int has_announced_amendment(const struct vouch_testimony *testimony)
-{
-	const struct vouch_announcement *announced = &testimony->announcement;
-
-	VOUCH_EACH (grant, testimony->grants, testimony->count)
-		if (grant->epoch == announced->epoch &&
-		    strcmp(grant->holder, announced->node) == 0)
-			return announced->amendment != 0 &&
-			       announced->amendment <= grant->amendment.number;
-	return 0;
-}
-
 static void testimony_add(const struct vouch_config *config, const char *node,
 			  const struct vouch_testimony *testimony,
 			  struct testimonies *all)
@@ -227,9 +214,7 @@ static void testimony_add(const struct vouch_config *config, const char *node,
 			testimony->grants, testimony->count,
 			VOUCH_GRANTED_STANDING);
 	}
-	if (!has_announced_amendment(testimony))
-		vouch__announcement_add(config, &testimony->announcement,
-					all->nodes);
+	vouch__announcement_add(config, &testimony->announcement, all->nodes);
 }
 
 /* A member that was rolled back still reports that it has every grant. So the

@@ -18,6 +18,22 @@ static int has_same_holder(const struct vouch_grant_id *a,
 			   const struct vouch_grant_id *b);
 
 /*@
+  requires \valid_read(list) && \valid_read(grant);
+  requires list->count <= VOUCH_GRANTS_MAX;
+  assigns \nothing;
+  ensures \result != 0 ==> Lists(list, grant);
+*/
+static int lists_grant(const struct vouch_grant_ids *list,
+		       const struct vouch_grant_id *grant);
+
+/*@
+  requires \valid_read(member);
+  assigns \nothing;
+  ensures \result != 0 <==> HasAnswered(member);
+*/
+static int has_answered(const struct vouch_member_storage *member);
+
+/*@
   OF_STORAGE(storage);
   ensures \result != 0 && with_asserted == 0 ==> OnMajority(storage);
   ensures \result != 0 ==> OnMajorityOrAsserted(storage);
@@ -27,26 +43,16 @@ static int is_on_majority(const struct vouch_storage *storage,
 
 /*@
   OF_STORAGE(storage);
-  ensures \result != 0 ==> OnHalf(storage);
-*/
-static int is_on_half(const struct vouch_storage *storage);
-
-/*@
-  OF_STORAGE(storage);
   ensures \result == 0 ==> NoneObjects(storage, storage->count);
 */
 static int has_objection(const struct vouch_storage *storage);
 
 /*@
   OF_STORAGE(storage);
-  ensures \result != 0 ==> OnAllOnline(storage, storage->count);
+  ensures \result != 0 ==>
+    OnEveryMember(storage, storage->count, with_asserted);
 */
-static int is_on_all_online(const struct vouch_storage *storage);
-
-/*@
-  OF_STORAGE(storage);
-  ensures \result != 0 ==> PreviousIsShared(storage);
-*/
-static int is_previous_shared(const struct vouch_storage *storage);
+static int is_on_every_member(const struct vouch_storage *storage,
+			      int with_asserted);
 
 #endif

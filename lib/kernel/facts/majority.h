@@ -31,8 +31,6 @@ struct vouch_claim_basis {
 	uint64_t settled;
 	/* The later grants. Only their epochs and incarnations are set. */
 	struct vouch_grant_ids known;
-	/* The newest of them that is not void, if the claim is a promotion. */
-	struct vouch_grant_id previous;
 };
 
 /* What a member's synced journal shows of one claim. */
@@ -44,24 +42,17 @@ enum vouch_journal_state {
 
 struct vouch_member_storage {
 	enum vouch_journal_state journal;
-	/* As in struct vouch_node_witness: the journal has lost no grant. */
-	enum vouch_answer is_witness;
-	enum vouch_answer online;
-	/* From its testimony. NO: an earlier release; unknown: it has none. */
-	enum vouch_answer stores_grants;
-	/* These two are unknown until a query after the claim has succeeded. */
-	enum vouch_answer has_reported, runs_pacemaker;
-	/* It has joined, and has not reported the loss of its records. */
-	enum vouch_answer may_be_witness;
-	/* Its journal has the previous grant. Unknown: it published none. */
-	enum vouch_answer has_previous;
+	enum vouch_answer is_intact; /* its journal, as intact.h judges it */
+	/* It is configured, but on no list of the grant. */
+	enum vouch_answer is_new;
+	/* It runs Pacemaker, and has not joined or has reported that it has no
+	 * records. It becomes a witness only by seeing the primary. */
+	enum vouch_answer has_no_records;
 	enum vouch_answer asserted; /* an operator has declared it down */
 };
 
 /* The members are in the order of the configuration. */
 struct vouch_storage {
-	/* NO: rule 700 finds this claim's commits in the members' WAL. */
-	enum vouch_answer is_unforeseen;
 	enum vouch_answer is_overdue; /* the claimant has stopped waiting */
 	uint32_t count;
 	struct vouch_member_storage members[VOUCH_NODES_MAX];
@@ -71,9 +62,9 @@ struct vouch_storage {
 enum vouch_durability {
 	VOUCH_NOT_DURABLE = 0,
 	VOUCH_DURABLE_MAJORITY,
+	VOUCH_DURABLE_EVERY_MEMBER,
 	/* These are the exceptions that limits.md names. */
 	VOUCH_DURABLE_TWO_MEMBERS,
-	VOUCH_DURABLE_ALL_ONLINE,
 	VOUCH_DURABLE_ASSERTED,
 };
 

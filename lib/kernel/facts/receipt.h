@@ -18,7 +18,7 @@ struct vouch_receipt {
 	enum vouch_answer in_cib;
 	/* The node's agent has synced the record to its state directory. */
 	enum vouch_answer on_disk;
-	/* NO: the node has an earlier release, or no state directory. */
+	/* NO: the node has no state directory. */
 	enum vouch_answer reports_disk;
 };
 

@@ -17,11 +17,12 @@ struct vouch_node_witness {
 	enum vouch_answer journal;
 	/* Pacemaker has run there without interruption since that moment. */
 	enum vouch_answer uninterrupted;
-	/* The primary's flush position at that moment, which bounds all that this
-	 * node acknowledged earlier. Zero: its own claim has proven that it had
-	 * every commit, or it runs release 0.4.0. */
+	/* The primary's flush position at that moment, which bounds all that
+	 * this node acknowledged earlier. Zero: its own claim has proven that
+	 * it had every commit, or it runs release 0.4.0. */
 	uint64_t primary_epoch, primary_lsn;
-	/* Its agent keeps the server down until the data directory is replaced. */
+	/* Its agent keeps the server down until the data directory is replaced.
+	 */
 	enum vouch_answer needs_rejoin;
 	/* The newest grant in its journal that took place; 0: none. */
 	uint64_t epoch;
@@ -34,6 +35,9 @@ struct vouch_node_witness {
 	/* YES: the last grant does not list this node as a member, or that
 	 * grant's list is unknown. The CIB may be outdated. */
 	enum vouch_answer removed;
+	/* YES: it may run release 0.4.0, which needs no majority for a
+	 * failover. */
+	enum vouch_answer earlier_release;
 };
 
 struct vouch_witness_facts {
@@ -41,7 +45,7 @@ struct vouch_witness_facts {
 	/* The CIB may have lost records up to this admin_epoch; 0: it has all.
 	 */
 	uint64_t doubted;
-	uint64_t sealed_epoch; /* of the newest seal in this node's journal */
+	uint64_t sealed_epoch; /* only stored evidence has it */
 	/* In the order of the evidence's nodes, and zero from `count` on. */
 	uint32_t count;
 	struct vouch_node_witness nodes[VOUCH_NODES_MAX];
@@ -52,9 +56,7 @@ struct vouch_witness_facts {
 	X(700, WITNESSED, REQUIRED, "witness.latest", "P6-S1",                 \
 	  "witnesses show that no unknown epoch has acknowledged a commit")    \
 	X(710, INFORMED, REQUIRED, "witness.informed", "P6-S1",                \
-	  "no running member can miss the new grant and remain a witness")     \
-	X(712, EXPECTED, REQUIRED, "witness.expected", "P6-S1",                \
-	  "no other node assumes that it alone has the data")                  \
+	  "a majority can store the new grant, and no member is unclean")      \
 	X(715, ATTRIBUTED, REQUIRED, "witness.attributed", "P6-S1",            \
 	  "no standby has WAL that may belong to a later grant")
 
@@ -65,18 +67,11 @@ struct vouch_witness_facts {
 	  "grant",                                                             \
 	  "")                                                                  \
 	X(WITNESS_ALL,                                                         \
-	  "all @a members have kept their records, and none has a later "      \
+	  "all @a members are online, and none has a later grant", "")         \
+	X(WITNESS_MAJORITY,                                                    \
+	  "@a of @b members have kept their records, and none has a later "    \
 	  "grant",                                                             \
 	  "")                                                                  \
-	X(WITNESS_ENOUGH,                                                      \
-	  "@a of @b members have kept their WAL, and a commit of a later "     \
-	  "epoch would be on one of them",                                     \
-	  "")                                                                  \
-	X(WITNESS_UNSEALED,                                                    \
-	  "replication was asynchronous and @n never sealed its WAL, so no "   \
-	  "other node can have been promoted",                                 \
-	  "")                                                                  \
-	X(WITNESS_SOLE, "no other member has ever had the data of @n", "")     \
 	X(WITNESS_ABSENT,                                                      \
 	  "@n is offline and may have been promoted later; only @a of @b "     \
 	  "members are witnesses",                                             \
@@ -87,19 +82,17 @@ struct vouch_witness_facts {
 	  "members are witnesses",                                             \
 	  "start the server on @n with its old data directory and state "      \
 	  "directory; or, to accept data loss, run: vouch accept-loss")        \
-	X(INFORMED, "no running member can miss the grant unnoticed", "")      \
+	X(INFORMED, "enough members can store the grant", "")                  \
 	X(INFORMED_UNCLEAN,                                                    \
 	  "@n is unclean, and may keep running without receiving the grant",   \
 	  "fence @n, or assert that it is down")                               \
 	X(INFORMED_VOTER,                                                      \
-	  "@n runs Corosync without Pacemaker, and would miss a grant that "   \
-	  "a later majority must know",                                        \
-	  "start Pacemaker on @n, or stop Corosync there")                     \
-	X(EXPECTED, "no other node assumes that it alone has the data", "")    \
-	X(EXPECTED_NOT,                                                        \
-	  "@n has never admitted a standby, and expects that it alone has "    \
-	  "the data",                                                          \
-	  "start the server on @n, and wait until a standby is admitted")      \
+	  "@n runs Corosync without Pacemaker, and no majority can store the " \
+	  "grant without it",                                                  \
+	  "start Pacemaker on @n")                                             \
+	X(INFORMED_MINORITY,                                                   \
+	  "@n is offline, and no majority can store the grant without it",     \
+	  "start Pacemaker on @n, or assert that it is down")                  \
 	X(ATTRIBUTED, "no standby has WAL that may belong to a later grant",   \
 	  "")                                                                  \
 	X(ATTRIBUTED_NOT,                                                      \

@@ -5,7 +5,7 @@
 
 #include "kernel/contracts/judgement.h"
 #include "kernel/facts/barrier.h"
-#include "kernel/proof/proof_receipt.h"
+#include "kernel/proof/proof_members.h"
 
 /* clang-format off */
 /*@
@@ -99,18 +99,6 @@ int vouch__amendment_rules(const struct vouch_evidence *evidence,
 */
 int vouch__raise_rule(const struct vouch_evidence *evidence,
 		      struct vouch_verdict *verdict);
-
-/* Returns true if the node may know either contract of a pending change. It
- * cannot foresee the contract of a promotion then, and must give a receipt. */
-/*@
-  requires \valid_read(evidence) && Bounds(evidence);
-  requires node < VOUCH_NODES_MAX;
-  assigns \nothing;
-  ensures \result == 0 && evidence->nodes[node].online == VOUCH_YES ==>
-    \forall integer r; 0 <= r < evidence->contract_count ==>
-      !PendingRow(&evidence->contracts[r]);
-*/
-int vouch__is_amid_change(const struct vouch_evidence *evidence, uint8_t node);
 
 /* Returns true if no process of that run enforces an earlier contract. */
 /*@

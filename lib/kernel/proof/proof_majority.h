@@ -23,28 +23,12 @@
   predicate Confirms{L}(struct vouch_member_storage *m) =
     m->journal == VOUCH_JOURNAL_CONFIRMS;
 
+  predicate HasAnswered{L}(struct vouch_member_storage *m) =
+    Confirms(m) || m->has_no_records == VOUCH_YES;
+
   predicate Counts{L}(struct vouch_member_storage *m) =
-    Confirms(m) && m->is_witness == VOUCH_YES;
-
-  // It has an earlier release, or it runs Pacemaker without any of vouch's
-  // records: it has not joined, or was reinstalled.
-  predicate CannotStore{L}(struct vouch_member_storage *m) =
-    m->stores_grants == VOUCH_NO ||
-    (m->stores_grants == VOUCH_UNKNOWN && m->has_reported == VOUCH_NO &&
-     m->runs_pacemaker == VOUCH_YES && m->is_witness != VOUCH_YES);
-
-  // No answer can be expected from a member that is excused.
-  predicate Excused{L}(struct vouch_member_storage *m) =
-    m->asserted == VOUCH_YES || m->online == VOUCH_NO || CannotStore(m);
-
-  // A running member of an earlier release has stored an announcement instead.
-  predicate Keeps{L}(struct vouch_member_storage *m) =
-    Confirms(m) || m->asserted == VOUCH_YES ||
-    (m->online == VOUCH_YES && CannotStore(m) &&
-     m->may_be_witness != VOUCH_YES);
-
-  predicate Lags{L}(struct vouch_member_storage *m) =
-    m->online == VOUCH_YES && !Confirms(m) && m->has_previous == VOUCH_NO;
+    (Confirms(m) && m->is_intact == VOUCH_YES) ||
+    (m->is_new == VOUCH_YES && HasAnswered(m));
 
   // Each set of at least half of the members includes one that counts.
   predicate OnMajority{L}(struct vouch_storage *s) =
@@ -57,33 +41,15 @@
       \exists integer j; 0 <= j < s->count && In(a, j) &&
 	(Counts(&s->members[j]) || s->members[j].asserted == VOUCH_YES);
 
-  predicate OnHalf{L}(struct vouch_storage *s) =
-    \forall subset a; 2 * Size(a, s->count) > s->count ==>
-      \exists integer j; 0 <= j < s->count && In(a, j) && Keeps(&s->members[j]);
-
-  predicate PreviousIsShared{L}(struct vouch_storage *s) =
-    (\forall integer j; 0 <= j < s->count ==> !Lags(&s->members[j])) ||
-    \forall subset a; 2 * Size(a, s->count) >= s->count ==>
-      \exists integer j; 0 <= j < s->count && In(a, j) &&
-	s->members[j].has_previous == VOUCH_YES;
-
   predicate NoneObjects{L}(struct vouch_storage *s, integer n) =
     \forall integer j; 0 <= j < n ==>
       s->members[j].journal != VOUCH_JOURNAL_OBJECTS;
 
-  predicate OnAllOnline{L}(struct vouch_storage *s, integer n) =
-    \forall integer j; 0 <= j < n ==>
-      Confirms(&s->members[j]) || Excused(&s->members[j]);
+  predicate OnEveryMember{L}(struct vouch_storage *s, integer n,
+			     integer with_asserted) =
+    \forall integer j; 0 <= j < n ==> HasAnswered(&s->members[j]) ||
+      (with_asserted != 0 && s->members[j].asserted == VOUCH_YES);
 */
-
-/*@
-  requires \valid_read(list) && \valid_read(grant);
-  requires list->count <= VOUCH_GRANTS_MAX;
-  assigns \nothing;
-  ensures \result != 0 ==> Lists(list, grant);
-*/
-int vouch__lists_grant(const struct vouch_grant_ids *list,
-		       const struct vouch_grant_id *grant);
 
 /* `journal` has the grants that are not void, down to a completed promotion. */
 /*@
@@ -105,24 +71,18 @@ vouch__journal_judge(const struct vouch_claim_basis *basis,
 		     const struct vouch_grant_ids *journal);
 
 /*@
-  requires \valid_read(member);
-  assigns \nothing;
-  ensures \result != 0 <==> CannotStore(member);
-*/
-int vouch__cannot_store(const struct vouch_member_storage *member);
-
-/*@
   requires \valid_read(storage) && storage->count <= VOUCH_NODES_MAX;
   assigns \nothing;
   ensures majority: \result == VOUCH_DURABLE_MAJORITY ==> OnMajority(storage);
   ensures two_members: \result == VOUCH_DURABLE_TWO_MEMBERS ==>
     1 <= storage->count <= 2;
-  ensures all_online: \result == VOUCH_DURABLE_ALL_ONLINE ==>
+  ensures every_member: \result == VOUCH_DURABLE_EVERY_MEMBER ==>
     NoneObjects(storage, storage->count) &&
-    OnAllOnline(storage, storage->count) && PreviousIsShared(storage) &&
-    (storage->is_unforeseen == VOUCH_NO || OnHalf(storage));
+    OnEveryMember(storage, storage->count, 0);
   ensures asserted: \result == VOUCH_DURABLE_ASSERTED ==>
-    NoneObjects(storage, storage->count) && OnMajorityOrAsserted(storage);
+    NoneObjects(storage, storage->count) &&
+    (OnMajorityOrAsserted(storage) ||
+     OnEveryMember(storage, storage->count, 1));
 */
 enum vouch_durability
 vouch__durability_judge(const struct vouch_storage *storage);
@@ -137,16 +97,5 @@ vouch__durability_judge(const struct vouch_storage *storage);
     \result < evidence->nodes[evidence->request.candidate].probe.epoch;
 */
 uint64_t vouch__settled_epoch(const struct vouch_evidence *evidence);
-
-/* Returns true for a promotion that keeps or raises the k of every grant. */
-/*@
-  requires \valid_read(evidence) && evidence->grant_count <= VOUCH_GRANTS_MAX;
-  assigns \nothing;
-  ensures \result != 0 ==> evidence->claim.kind == VOUCH_KIND_PROMOTION &&
-    \forall integer g; 0 <= g < evidence->grant_count &&
-      evidence->grants[g].outcome != VOUCH_GRANT_VOID ==>
-      evidence->grants[g].contract.k <= evidence->offer.contract.k;
-*/
-int vouch__is_foreseen(const struct vouch_evidence *evidence);
 
 #endif

@@ -7,11 +7,7 @@
 VOUCH_TABLE(vouch__announcement_shape, vouch_announcement,
 	VOUCH_FIELD(vouch_announcement, epoch, "epoch", U64),
 	VOUCH_OPTIONAL(vouch_announcement, node, "node", NAME),
-	VOUCH_OPTIONAL(vouch_announcement, amendment, "amendment", U32),
 );
-const struct vouch_announcement vouch__announcement_unknown = {
-	.epoch = INT64_MAX - 1
-};
 
 /* Returns true if the node may make a change after that or a later epoch. */
 static int covers(const struct vouch_announcement *announcement,
@@ -25,10 +21,7 @@ static int covers(const struct vouch_announcement *announcement,
 int vouch__announcement_includes(const struct vouch_announcement *copy,
 				 const struct vouch_announcement *announcement)
 {
-	return covers(copy, announcement->node, announcement->epoch) &&
-	       (copy->amendment == 0 ||
-		(announcement->amendment != 0 &&
-		 announcement->amendment <= copy->amendment));
+	return covers(copy, announcement->node, announcement->epoch);
 }
 
 void vouch__announcement_add(const struct vouch_config *config,
@@ -61,7 +54,8 @@ void vouch__announcement_load(const struct vouch_config *config,
 	if (code == VOUCH_E_NOT_FOUND)
 		*announcement = (struct vouch_announcement){ 0 };
 	else if (code != VOUCH_OK)
-		*announcement = vouch__announcement_unknown;
+		*announcement =
+			(struct vouch_announcement){ INT64_MAX - 1, "" };
 }
 
 enum vouch_error_code vouch__announcement_store(struct vouch_context *context,
@@ -86,10 +80,6 @@ enum vouch_error_code vouch__announcement_store(struct vouch_context *context,
 	if (own.epoch != 0 && own.epoch >= promoted &&
 	    strcmp(own.node, shared.node) != 0)
 		shared.node[0] = '\0';
-	if (own.epoch != 0 && own.epoch >= promoted &&
-	    !vouch__announcement_includes(&shared, &own))
-		shared.amendment =
-			own.epoch == shared.epoch ? own.amendment : 0;
 	if (own.epoch > shared.epoch)
 		shared.epoch = own.epoch;
 	return vouch__state_store(context->config, VOUCH_FILE_ANNOUNCEMENT,

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * A node announces a change that no later decision could foresee, such as a new
- * history. The announcement is a record of the CIB. Each member's agent copies
- * it to the state directory at a probe, and publishes it in its testimony.
+ * A node announces a change that gets no majority: `vouch leave`, a site's
+ * takeover, or a site's loss. The announcement is a record of the CIB. Each
+ * member's agent copies it to the state directory at a probe, and publishes it
+ * in its testimony.
  *
  * A power failure may erase the change from the members' CIBs. Rules 700 and
  * 763 then require the announcing node as a witness (P6-S1).
@@ -18,13 +19,8 @@
 struct vouch_announcement {
 	uint64_t epoch; /* the newest epoch before the change; 0: none */
 	char node[VOUCH_NAME_SIZE]; /* empty: any member */
-	/* A live change announces only the amendments up to this number. A node
-	 * that has them needs no witness for them. 0: any change. */
-	uint32_t amendment;
 };
 extern const struct vouch_shape vouch__announcement_shape;
-/* This value covers every member and epoch. */
-extern const struct vouch_announcement vouch__announcement_unknown;
 
 /* Returns true if a stored copy is a receipt for that announcement. */
 int vouch__announcement_includes(const struct vouch_announcement *copy,
@@ -47,7 +43,7 @@ VOUCH_MUST_CHECK enum vouch_error_code
 vouch__announcement_store(struct vouch_context *context,
 			  struct vouch_error *error);
 
-/* Reads this node's copy. An unreadable copy is unknown. */
+/* Reads this node's copy. An unreadable copy covers every member and epoch. */
 void vouch__announcement_load(const struct vouch_config *config,
 			      struct vouch_announcement *announcement);
 

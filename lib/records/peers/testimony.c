@@ -25,6 +25,8 @@ struct seen {
 	/* Always 1. Without it, 0.4.0 would take an offline member for an older
 	 * one, and this node for a witness (P6-S1). */
 	int lists_releases;
+	uint32_t current_count; /* the members last seen with a release after 0.4.0 */
+	char current[VOUCH_NODES_MAX][VOUCH_NAME_SIZE];
 	int has_noted, has_site_heard; /* see vouch__state_read() */
 	int is_damaged; /* only a verified primary ends that (P6-S1) */
 };
@@ -36,6 +38,8 @@ static VOUCH_TABLE(seen_shape, seen,
 	VOUCH_OPTIONAL(seen, primary.epoch, "primary_epoch", U64),
 	VOUCH_OPTIONAL(seen, primary.lsn, "primary_lsn", WIDE),
 	VOUCH_OPTIONAL(seen, lists_releases, "lists_releases", FLAG),
+	VOUCH_COUNTED(seen, current, "current", NAMES, current_count,
+		      .may = VOUCH_MAY_LACK),
 	VOUCH_OPTIONAL(seen, has_noted, "noted", FLAG),
 	VOUCH_OPTIONAL(seen, has_site_heard, "site-heard", FLAG),
 );
@@ -295,6 +299,47 @@ const char *vouch__unamendable_member(const struct vouch_config *config,
 	return NULL;
 }
 
+/* A member without a testimony has the release that it was last seen with. */
+static int may_run_earlier_release(const struct vouch_config *config,
+				   const struct seen *seen,
+				   const struct vouch_notes_told *told,
+				   const char *node)
+{
+	struct vouch_testimony testimony;
+
+	if (strcmp(node, config->node) == 0)
+		return 0;
+	vouch__testimony_of(told, node, &testimony);
+	return testimony.told ? !testimony.defaults_to_module
+			      : !vouch__names_have(seen->current,
+						   seen->current_count, node);
+}
+
+void vouch__earlier_releases_mark(const struct vouch_config *config,
+				  const struct vouch_notes_told *told,
+				  struct vouch_node_witness *members)
+{
+	struct seen seen;
+
+	seen_load(config, &seen);
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (may_run_earlier_release(config, &seen, told,
+					    config->members[i].name))
+			members[i].earlier_release = VOUCH_YES;
+}
+
+static void releases_note(const struct vouch_config *config,
+			  const struct seen *before,
+			  const struct vouch_notes_told *told, struct seen *seen)
+{
+	memset(seen->current, 0, sizeof(seen->current));
+	seen->current_count = 0;
+	VOUCH_EACH (member, config->members, config->member_count)
+		if (!may_run_earlier_release(config, before, told, member->name))
+			memcpy(seen->current[seen->current_count++],
+			       member->name, strlen(member->name));
+}
+
 /* A server that accepts writes shows its epoch, but not its amendments. A node
  * in another partition may reach that server, and has no testimony of it. */
 static int may_lack_amendment(const struct vouch_config *config,
@@ -457,6 +502,7 @@ int vouch__testimony_note(struct vouch_context *context,
 	}
 	memcpy(&seen, &before, sizeof(seen));
 	is_witness = seen_advance(context, sighted, &own, deadline, &seen);
+	releases_note(context->config, &before, sighted->told, &seen);
 	files_note(context->config, &seen);
 	if (memcmp(&seen, &before, sizeof(seen)) != 0)
 		seen_store(context, &seen);

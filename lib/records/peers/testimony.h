@@ -85,6 +85,10 @@ vouch__testimony_full(struct vouch_context *context, struct vouch_deadline deadl
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__releases_check(const struct vouch_config *config,
 		      const struct vouch_notes_told *told, struct vouch_error *error);
+/* Marks, in the order of the configuration, the members that may run 0.4.0. */
+void vouch__earlier_releases_mark(const struct vouch_config *config,
+				  const struct vouch_notes_told *told,
+				  struct vouch_node_witness *members);
 /* Returns true unless Pacemaker has run here ever since this node last saw a
  * primary. Without a cluster manager, returns false. */
 int vouch__may_be_reverted(struct vouch_context *context,

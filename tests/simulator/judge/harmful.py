@@ -3,7 +3,8 @@
 from fixes import LOSS, Change, returns
 
 RECEIPT = "lib/kernel/receipt.c"
-WITNESS = "lib/kernel/witness.c"
+MEMBERS = "lib/kernel/members.c"
+PAIR = "lib/kernel/pair.c"
 TESTIMONY = "lib/records/peers/testimony.c"
 POSITIONS = "lib/records/peers/peer_positions.c"
 RECHECK = "lib/authority/recheck.c"
@@ -16,8 +17,7 @@ EXCUSED = {"rolled-back-behind": "rollback"}
 NO_MAJORITY = [returns("lib/authority/majority.c", "vouch__majority_await", "VOUCH_OK"),
                returns("lib/resource/worker/grant_watch.c", "agent_grant_watch_keep")]
 # The wait for a majority prevents the harm of these bugs in their scenarios. So both compared programs omit that wait.
-BEHIND_MAJORITY = {"a claim needs only Corosync's quorum", "a minority lowers the contract", "a witness is any online node",
-                   "an uninterrupted witness misses no failover", "the former primary gives no receipt"}
+BEHIND_MAJORITY = {"a minority lowers the contract", "the former primary gives no receipt"}
 
 HARMFUL = {
     "no standby has to disconnect": ("resumed", [returns("lib/kernel/resume.c", "vouch__resume_rules", "1")]),
@@ -31,19 +31,15 @@ HARMFUL = {
     "a live change ignores a suspension": ("false-fencing-then-lowered", [Change(
         "lib/authority/live_change.c", "evidence_collect", "suspension_collect(it, evidence);",
         "suspension_collect(it, evidence); evidence->resume.suspended = VOUCH_UNKNOWN;")]),
-    "a lower k needs no receipts": ("missed-lowering", [Change(RECEIPT, "keeps_contract", "k <= offered->k &&", "")]),
-    "a switchover needs no receipts": ("missed-after-seal", [Change(RECEIPT, "is_foreseeable", "!vouch__has_seal(evidence, grant) &&", "")]),
+    "a lower k needs no receipts": ("missed-lowering", [returns(PAIR, "vouch__pair_needs_receipt", "0")]),
+    "a switchover needs no receipts": ("missed-after-seal", [returns(RECEIPT, "vouch__may_miss", "1")]),
     "the former primary gives no receipt": (
-        "missed-by-former-primary", [Change(RECEIPT, "is_foreseeable", "evidence->grants[grant].holder != node &&", "")]),
-    "an uninterrupted witness misses no failover": ("missed-failover", [returns(WITNESS, "misses_no_failover", "1")]),
-    "the missing node goes on alone": ("absent-at-lowering", [Change(WITNESS, "saw_every_claim", "&& fact->uninterrupted == VOUCH_YES", "")]),
+        "missed-by-former-primary", [Change(RECEIPT, "vouch__may_miss", "!vouch__may_be_last_holder(evidence, node) &&", "")]),
+    "the missing node goes on alone": ("absent-at-lowering", [
+        Change(MEMBERS, "vouch__saw_every_claim", "evidence->witnesses.nodes[node].uninterrupted == VOUCH_YES &&", "")]),
     "a witness outlasts its Pacemaker": ("absent-at-lowering", [Change(TESTIMONY, "is_uninterrupted", "strcmp(seen->life, life) == 0", "seen->life[0]")]),
     "a witness without seeing the primary": ("absent-at-lowering", [returns(TESTIMONY, "holder_writes", "1")]),
     "a minority lowers the contract": ("lowered-by-minority", [Change("lib/kernel/policy.c", "paired", "evidence->node_count > 2", "0")]),
-    "a witness is any online node": ("missed-failover", [returns(WITNESS, "lacks_later_wal", "1")]),
-    "a claim needs only Corosync's quorum": (
-        "missed-failover", [returns(WITNESS, "needs_every_voter", "0"), returns(WITNESS, "meets_every_commit", "1")]),
-    "a node claims an epoch that no other node learns": ("alone-beside-a-voter", [returns(WITNESS, "needs_every_voter", "0")]),
     "no majority stores a grant": ("reused-epoch-hidden", NO_MAJORITY),
     "led without a comparison": ("diverged-ahead", [returns(UPSTREAM, "vouch__log_is_common", "VOUCH_YES")]),
     "compared while the old receiver may write": (
@@ -53,9 +49,7 @@ HARMFUL = {
     "catching up hides a rollback": ("rolled-back-behind", [returns("lib/explain/wal_source.c", "is_set_back", "0")]),
     "a note that a higher timeline hides": ("rolled-back-and-promoted", [
         Change(POSITIONS, "is_news", "return vouch__timelines_pass(", "return is_beyond(note, probe) || vouch__timelines_pass("),
-        Change("lib/kernel/positions.c", "vouch__record_prevails", "its != others", "0"),
-        # This check vetoes the same promotion.
-        returns(WITNESS, "misses_no_failover", "1")]),
+        Change("lib/kernel/positions.c", "vouch__record_prevails", "its != others", "0")]),
     "disowned between the decision and the claim": ("disowned-before-claim", [returns(RECHECK, "grants_recheck", "VOUCH_OK")]),
     "claim in a half that a split has left": ("split-before-claim", [returns(RECHECK, "ring_recheck", "VOUCH_OK")]),
 }

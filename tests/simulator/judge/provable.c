@@ -1144,24 +1144,6 @@ static int is_joined(evidence_t *e, uint8_t node)
 	       (!epoch.known || epoch.grant->holder == says->holder);
 }
 
-/* Its WAL shows that it acknowledged nothing in an epoch after the candidate's. */
-static int shows_its_wal(evidence_t *e, uint8_t node)
-{
-	const struct vouch_node *n = &e->nodes[node];
-	const struct vouch_probe *c = candidate_of(e), *p = &n->probe;
-	const struct vouch_stopped *s = &n->stopped;
-
-	if (!is_beyond_suspicion(e, node))
-		return 0;
-	if (answered(p))
-		return yes(p->in_recovery) && yes(p->log_exhausted) &&
-		       is_admitted(e, node, p->incarnation) && has_what_was_noted(n) &&
-		       p->epoch != 0 && p->epoch <= c->epoch && p->timeline <= c->timeline;
-	return is_stopped(n) && s->condition == VOUCH_PRESENT && s->epoch != 0 && !ends_before_record(n) &&
-	       is_admitted(e, node, s->incarnation) && s->epoch <= c->epoch &&
-	       s->timeline <= c->timeline;
-}
-
 static int is_standby(evidence_t *e, uint8_t node)
 {
 	return answered(&e->nodes[node].probe) && yes(e->nodes[node].probe.in_recovery);
@@ -1220,33 +1202,56 @@ static int has_whole_journal(evidence_t *e, uint8_t node)
 		(last && !doubts && (is_running_since_verified(e, node) || is_running_since_verified(e, last->holder))));
 }
 
-/* Sets of members, a bit for each. */
+static uint32_t size_of(uint32_t set) { return (uint32_t)__builtin_popcount(set); }
+
+/* Sets of nodes, a bit for each. */
 struct witnesses {
-	uint32_t joined, by_wal, by_either, intact, uninterrupted;
+	uint32_t members, listed, added, online, joined, whole_journal, testifying, whole_cib, uninterrupted;
+	uint32_t earlier, announcing, holders, never_admitted;
+	int is_asynchronous;
 };
+
+static int may_be_last(evidence_t *e, const struct vouch_grant *grant)
+{
+	for (const struct vouch_grant *other = e->grants; other < e->grants + e->grant_count; other++)
+		if ((other->epoch > grant->epoch && happened(other)) ||
+		    (other->epoch == grant->epoch && other->outcome == VOUCH_GRANT_VOID && !happened(grant)))
+			return 0;
+	return 1;
+}
 
 static struct witnesses witnesses_of(evidence_t *e)
 {
-	struct witnesses found = { 0, 0, 0, 0, 0 };
-	uint8_t i;
+	const uint32_t self = 1u << e->request.candidate;
+	const uint64_t promoted = last_promoted(e) ? last_promoted(e)->epoch : 1;
+	struct witnesses found = { .is_asynchronous = 1 };
 
-	for (i = 0; i < e->node_count; i++) {
+	for (uint8_t i = 0; i < e->node_count; i++) {
 		const struct vouch_node_witness *says = &e->witnesses.nodes[i];
-		const struct vouch_probe *p = &e->nodes[i].probe;
-		uint32_t bit = is_joined(e, i) ? 1u << i : 0;
+		const uint32_t bit = 1u << i;
 
-		found.joined |= bit;
-		if (shows_its_wal(e, i) && (!answered(p) || p == candidate_of(e) ||
-					    p->timeline == p->epoch_timeline))
-			found.by_wal |= bit;
-		found.intact |= says->generation >= e->witnesses.doubted ? bit : 0;
+		found.members |= i < e->witnesses.count || e->witnesses.count == 0 ? bit : 0;
+		found.listed |= yes(says->removed) ? 0 : found.members & bit;
+		found.online |= yes(e->nodes[i].online) ? bit : 0;
+		found.joined |= is_joined(e, i) ? bit : 0;
+		found.whole_journal |= has_whole_journal(e, i) ? bit : 0;
+		found.whole_cib |= e->witnesses.condition == VOUCH_PRESENT && says->generation >= e->witnesses.doubted ? bit : 0;
 		/* What it published may be older than its own promotion. */
-		if (has_whole_journal(e, i) && ((found.intact & bit) || is_standby(e, i)))
-			found.by_either |= bit;
-		if (yes(says->journal) && yes(says->uninterrupted) && fencing_interrupts(e))
-			found.uninterrupted |= bit;
+		if (((found.whole_cib | self) & bit) || is_standby(e, i))
+			found.testifying |= found.joined & found.whole_journal & bit;
+		if (yes(says->uninterrupted) && fencing_interrupts(e))
+			found.uninterrupted |= found.testifying & found.whole_cib & bit;
+		found.earlier |= yes(says->earlier_release) ? bit : 0;
+		found.announcing |= says->announced >= promoted ? bit : 0;
 	}
-	found.by_either |= found.by_wal;
+	found.added = found.listed & self ? ~found.listed : 0;
+	found.never_admitted = e->rows.condition == VOUCH_PRESENT ? ~self : 0;
+	for (uint32_t i = 0; i < e->admission_count; i++)
+		found.never_admitted &= ~(1u << e->admissions[i].node);
+	for (const struct vouch_grant *grant = e->grants; grant < e->grants + e->grant_count; grant++) {
+		found.holders |= (uint32_t)may_be_last(e, grant) << grant->holder;
+		found.is_asynchronous &= !may_be_last(e, grant) || grant->contract.k == 0;
+	}
 	return found;
 }
 
@@ -1267,189 +1272,68 @@ static uint32_t least_acknowledgers(evidence_t *e)
 	return (uint32_t)k;
 }
 
-/* Without a contract and without a seal no other node can have proven coverage. */
-static int nobody_else_could_follow(evidence_t *e)
+static uint32_t counted(const struct witnesses *w)
 {
-	uint64_t sealed = greater(e->witnesses.sealed_epoch,
-				  e->seal.condition == VOUCH_PRESENT ? e->seal.epoch : 0);
-	uint32_t i;
-
-	if (e->seal.condition > VOUCH_PRESENT)
-		return 0;
-	for (i = 0; i < e->grant_count; i++) {
-		const struct vouch_grant *grant = &e->grants[i];
-
-		if (grant->outcome != VOUCH_GRANT_VOID &&
-		    (grant->holder != e->request.candidate || grant->contract.k > 0 ||
-		     grant->epoch <= sealed))
-			return 0;
-	}
-	return 1;
+	return (w->testifying & w->whole_cib) | (w->added & w->joined);
 }
 
-static uint32_t ever_admitted(evidence_t *e)
+/* Each of these members testifies, or is one of `excused` and knows of no later grant. */
+static int all_answer(evidence_t *e, const struct witnesses *w, uint32_t set, uint32_t excused)
 {
-	uint32_t i, nodes = 0;
-
-	for (i = 0; i < e->admission_count; i++)
-		nodes |= 1u << e->admissions[i].node;
-	return nodes;
+	return (set & ~w->testifying & ~(w->whole_cib >> e->request.candidate & 1 ? w->joined & excused : 0)) == 0;
 }
 
-/* A primary that admitted nobody relies on having no successor. */
-static int may_succeed(evidence_t *e)
+/* No grant that these members have stored is unknown. */
+static int rule_out(evidence_t *e, const struct witnesses *w, uint32_t set)
 {
-	uint32_t admitted = ever_admitted(e), holders = 0;
+	const uint32_t present = size_of(set & counted(w)), absent = size_of(set & ~counted(w));
 
-	for (uint32_t i = 0; i < e->grant_count; i++)
-		holders |= (uint32_t)(e->grants[i].outcome != VOUCH_GRANT_VOID) << e->grants[i].holder;
-	if (e->rows.condition != VOUCH_PRESENT)
-		return (holders >> e->request.candidate & 1) != 0;
-	return __builtin_popcount(admitted) != 1 || admitted == 1u << e->request.candidate;
-}
-
-/* Did this partition get its quorum without a majority, while half of three or more nodes are absent?
- * Or did it get its quorum, since the last primary's end, with a node that remembers nothing? */
-static int absent_nodes_may_have_fenced(evidence_t *e)
-{
-	uint32_t absent = 0, erased = 0;
-
-	for (uint32_t i = 0; i < e->node_count; i++) {
-		absent += !yes(e->nodes[i].online);
-		erased += yes(e->nodes[i].online) && !has_whole_journal(e, (uint8_t)i);
-	}
-	if (e->node_count >= 3 && absent && erased && 2 * (absent + erased) > e->node_count &&
-	    !(e->own.ended_epoch == 0 && e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
-	      e->own.ended_leader == e->after.ring_leader))
-		return 1;
-	return e->node_count >= 3 && 2 * absent >= e->node_count &&
-	       !(yes(e->after.by_majority) && e->after.voters >= e->node_count);
-}
-
-/* Could a failover from this grant, which needs no receipts, have acknowledged a commit? */
-static int may_have_failed_over(evidence_t *e, const struct vouch_grant *from,
-				const struct witnesses *found)
-{
-	uint32_t successors = ((1u << e->node_count) - 1) & ~found->by_either;
-	uint32_t i, silent = 1u << from->holder;
-	const int unnoticed = absent_nodes_may_have_fenced(e);
-	int fenced = unnoticed || e->fencing.condition != VOUCH_PRESENT;
-
-	for (i = 0; i < e->grant_count; i++) {
-		const struct vouch_grant *other = &e->grants[i];
-
-		if ((other->epoch > from->epoch && happened(other)) ||
-		    (other->epoch >= from->epoch && other->outcome == VOUCH_GRANT_DISOWNED) ||
-		    (other->epoch == from->epoch && other->outcome == VOUCH_GRANT_VOID &&
-		     !happened(from)))
-			return 0;
-	}
-	for (i = 0; i < from->contract.member_count; i++)
-		silent |= 1u << from->contract.members[i];
-	for (i = 0; i < e->node_count; i++)
-		silent &= ~((uint32_t)shows_its_wal(e, (uint8_t)i) << i);
-	for (i = 0; i < e->fencing.count; i++)
-		fenced |= e->fencing.entries[i].node == from->holder &&
-			  !yes(e->fencing.entries[i].in_snapshot);
-	if (e->seal.condition == VOUCH_PRESENT && e->seal.epoch == from->epoch)
-		successors &= fenced ? ~(1u << from->holder) : 0;
-	return from->contract.k > 0 && successors != 0 &&
-	       (unnoticed || !((found->uninterrupted & found->intact) >> from->holder & 1)) &&
-	       (uint32_t)__builtin_popcount(silent) > from->contract.k;
-}
-
-static int may_have_missed_a_failover(evidence_t *e, const struct witnesses *found)
-{
-	uint32_t i;
-
-	for (i = 0; i < e->grant_count; i++) {
-		if (may_have_failed_over(e, &e->grants[i], found))
-			return 1;
-	}
-	return 0;
-}
-
-/* The nodes that have announced a change which no known promotion has followed. */
-static uint32_t announcers(evidence_t *e)
-{
-	uint64_t newest = 1;
-	uint32_t i, nodes = 0;
-
-	for (i = 0; i < e->grant_count; i++) {
-		if (e->grants[i].epoch > newest && happened(&e->grants[i]))
-			newest = e->grants[i].epoch;
-	}
-	for (i = 0; i < e->node_count; i++)
-		nodes |= (uint32_t)(e->witnesses.nodes[i].announced >= newest) << i;
-	return nodes;
-}
-
-/* Later grants may have needed only a majority of the nodes that were not removed. */
-static int outvote_the_remaining(evidence_t *e, uint32_t witnesses)
-{
-	uint32_t i, remaining = 0;
-
-	for (i = 0; i < e->node_count; i++)
-		remaining |= (uint32_t)!yes(e->witnesses.nodes[i].removed) << i;
-	return __builtin_popcount(remaining & witnesses) > __builtin_popcount(remaining & ~witnesses);
+	if (set == 0)
+		return w->uninterrupted != 0;
+	if (size_of(set) <= 2)
+		return all_answer(e, w, set, w->never_admitted) ||
+		       (set & w->uninterrupted & (size_of(w->members) <= 2 ? ~0u : ~w->holders));
+	return present + (w->uninterrupted != 0) > absent;
 }
 
 /* No epoch that the evidence lacks has acknowledged a commit. */
 static int is_witnessed(evidence_t *e)
 {
-	const struct witnesses found = witnesses_of(e);
-	const uint32_t n = e->node_count, all = (1u << n) - 1;
-	const uint32_t self = 1u << e->request.candidate;
-	int majority = 2 * (uint32_t)__builtin_popcount(found.by_either & found.intact) > n &&
-		       outvote_the_remaining(e, found.by_either & found.intact) &&
-		       (announcers(e) & ~found.by_either) == 0;
+	const struct witnesses w = witnesses_of(e);
+	const uint32_t k = least_acknowledgers(e);
+	const int has_holder = w.uninterrupted && (w.holders & ~w.uninterrupted) == 0;
+	const int changes_contract = e->own.ended_epoch == 0 && e->own.ended_ring != 0 &&
+				     e->own.ended_ring == e->after.ring_seq && e->own.ended_leader == e->after.ring_leader;
 
-	return ((found.uninterrupted & found.intact) && !may_have_missed_a_failover(e, &found)) ||
-	       found.by_either == all ||
-	       (majority &&
-		(uint32_t)__builtin_popcount(found.by_wal) + least_acknowledgers(e) >= n) ||
-	       (majority && (found.by_either & self) && nobody_else_could_follow(e)) ||
-	       (found.joined == all && (found.by_wal & found.intact & self) &&
-		(ever_admitted(e) & ~self) == 0);
+	if (size_of(w.members) <= 2 ? all_answer(e, &w, w.members, w.never_admitted)
+				    : all_answer(e, &w, w.members, ~0u) && size_of(w.members & ~w.whole_journal & ~w.never_admitted) <= k)
+		return 1;
+	if (has_holder && (w.is_asynchronous || changes_contract || (w.members & ~w.online) == 0))
+		return 1;
+	/* Release 0.4.0 may have given a grant to any k + 1 members. */
+	if ((w.earlier & ~counted(&w)) && size_of(w.members & ~counted(&w)) > k && !has_holder &&
+	    !(w.uninterrupted && w.is_asynchronous))
+		return 0;
+	return rule_out(e, &w, w.members) && rule_out(e, &w, w.listed) && (w.uninterrupted || (w.announcing & ~w.testifying) == 0);
 }
 
-static int synchronous_set_is_online(evidence_t *e)
-{
-	const struct vouch_contract_row *last = NULL, *row;
-	uint32_t i, online = 0;
-
-	for (row = e->contracts; row < e->contracts + e->contract_count; row++)
-		if (row->epoch == e->nodes[e->request.candidate].probe.epoch &&
-		    row->phase == VOUCH_PHASE_IN_FORCE && (!last || row->serial > last->serial))
-			last = row;
-	for (i = 0; last && i < last->contract.member_count; i++)
-		online += (uint32_t)yes(e->nodes[last->contract.members[i]].online);
-	return last && last->epoch == newest_epoch(e) && last->contract.k > 0 &&
-	       online == last->contract.member_count;
-}
-
-/* Would every member that goes on running hear of this claim? One that only votes may
- * miss it if a later majority cannot be misled by that. */
+/* No member is unclean, and the claim can get a majority, or the answers of all members. */
 static int informs_all(evidence_t *e)
 {
-	uint32_t i, misleads = 0, online = 0;
+	const struct witnesses w = witnesses_of(e);
+	const uint32_t sets[] = { w.members, w.listed };
+	uint32_t asserted = 0, able;
 
-	for (i = 0; i < e->grant_count; i++)
-		misleads |= e->grants[i].outcome != VOUCH_GRANT_VOID &&
-			    e->grants[i].contract.k > e->offer.contract.k;
-	for (i = 0; i < e->node_count; i++)
-		online += (uint32_t)yes(e->nodes[i].online);
-	misleads = online * 2 < e->node_count &&
-		   (misleads || (e->offer.contract.k > 0 && e->offer.contract.k >= online &&
-				 !synchronous_set_is_online(e)));
-	for (i = 0; i < e->node_count; i++) {
-		const struct vouch_node *n = &e->nodes[i];
-
-		if (!is_asserted(e, (uint8_t)i, newest_epoch(e)) &&
-		    (!no(n->unclean) || (misleads && !yes(n->online) &&
-					 (!no(n->online) || has_number(&e->after, n->cluster_id)))))
+	for (uint8_t i = 0; i < e->node_count; i++) {
+		if (is_asserted(e, i, newest_epoch(e)))
+			asserted |= 1u << i;
+		else if (!no(e->nodes[i].unclean))
 			return 0;
 	}
+	able = asserted | (w.online & (e->witnesses.count == 0 ? ~0u : w.whole_journal | w.added));
+	for (int i = 0; i < 2; i++)
+		if (size_of(sets[i]) > 2 && (sets[i] & ~w.online & ~asserted) && size_of(sets[i] & able) <= size_of(sets[i] & ~able))
+			return 0;
 	return 1;
 }
 
@@ -1614,8 +1498,7 @@ int provable(evidence_t *e, uint16_t *missing)
 			return 0;
 	}
 	*missing = 9;
-	if (managed(e) && !(is_witnessed(e) && informs_all(e) && may_succeed(e) &&
-			    timelines_are_told_apart(e)))
+	if (managed(e) && !(is_witnessed(e) && informs_all(e) && timelines_are_told_apart(e)))
 		return 0;
 	*missing = 10;
 	if (forgets_a_raise(e, &held[0]))
