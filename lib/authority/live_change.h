@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * The steps by which a primary changes its contract without a restart (P6-S1).
- * design.md explains their order. The caller holds the lock of promotions.
+ * servers.md explains their order. The caller holds the lock of promotions.
  */
 #ifndef VOUCH_AUTHORITY_LIVE_CHANGE_H
 #define VOUCH_AUTHORITY_LIVE_CHANGE_H

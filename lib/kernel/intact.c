@@ -318,9 +318,32 @@ static uint32_t last_promotion(const struct vouch_evidence *evidence)
 	return last;
 }
 
+/*@
+  requires \valid_read(evidence) && Form(evidence);
+  assigns \nothing;
+  ensures \result != 0 ==> OthersOnline(evidence, node);
+*/
+static int are_others_online(const struct vouch_evidence *evidence, uint8_t node)
+{
+	/*@
+	  loop invariant 0 <= i <= evidence->node_count;
+	  loop invariant \forall integer j; 0 <= j < i && j != node &&
+	    j < evidence->witnesses.count ==> evidence->nodes[j].online == VOUCH_YES;
+	  loop assigns i;
+	  loop variant evidence->node_count - i;
+	*/
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		if (i != node && i < evidence->witnesses.count &&
+		    evidence->nodes[i].online != VOUCH_YES)
+			return 0;
+	}
+	return 1;
+}
+
 /* A VM that is reverted to the moment of its claim finds no promotion, and
  * declares the grant void. Every journal then has that wrong outcome (regression
- * reverted-claimant-declares-void). */
+ * reverted-claimant-declares-void). If that node is offline, the standby with its
+ * commits must not be offline too. */
 /*@
   requires \valid_read(evidence) && Form(evidence);
   assigns \nothing;
@@ -340,8 +363,9 @@ static int may_be_falsely_void(const struct vouch_evidence *evidence,
 		const struct vouch_grant *grant = &evidence->grants[i];
 
 		if (grant->outcome == VOUCH_GRANT_VOID && grant->epoch > epoch &&
-		    evidence->nodes[grant->holder].online != VOUCH_NO &&
-		    !is_uninterrupted(evidence, grant->holder))
+		    !is_uninterrupted(evidence, grant->holder) &&
+		    (evidence->nodes[grant->holder].online != VOUCH_NO ||
+		     !are_others_online(evidence, grant->holder)))
 			return 1;
 	}
 	return 0;

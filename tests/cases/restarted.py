@@ -3,13 +3,11 @@
 from typing import Any, Callable
 
 import cases
-import test_stopped
 import witnesses
 
 Evidence = dict[str, Any]
 Change = Callable[[Evidence], None]
 old: Any = cases
-maintenance: Any = test_stopped
 
 
 def case(name: str, expect: str, base: Callable[[], Evidence], *restarted: int) -> Callable[[Change], None]:
@@ -34,6 +32,12 @@ def returned() -> Evidence:
     old.away(d)
     del d["nodes"][2]["probe"]
     return d
+
+
+def stopped_at(d: Evidence, lsn: str) -> None:
+    del d["nodes"][2]["probe"]
+    d["nodes"][2]["operations"]["last"] = "stop"
+    d["nodes"][2]["stopped"] = {"condition": "present", "order": 8, "incarnation": "i3", "epoch": 1, "timeline": 1, "end_lsn": lsn}
 
 
 def all_returned() -> Evidence:
@@ -69,15 +73,19 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][2].update(primary_epoch=1, primary_lsn=old.LSN)
 
 
-@case("in-an-earlier-epoch", "permit", maintenance.former_primary)
+@case("in-an-earlier-epoch", "permit", old.fenced)
 def _(d: Evidence) -> None:
     """The holder of the candidate's epoch had every earlier commit."""
+    for record in (*d["grants"], *d["contracts"], d["nodes"][1]["probe"], d["nodes"][2]["probe"]):
+        record["epoch"] = 2
+    d["fencing"]["snapshot_epoch"] = 2
     d["witnesses"]["nodes"][2].update(primary_epoch=1, primary_lsn=old.LSN_AHEAD)
 
 
-@case("in-standby-mode", "veto 540", maintenance.stopped, 2)
+@case("in-standby-mode", "veto 540", old.fenced, 2)
 def _(d: Evidence) -> None:
     """A reverted node publishes the stop record of its snapshot."""
+    stopped_at(d, old.LSN)
 
 
 @case("primary", "veto 540", returned, 0)
@@ -123,12 +131,6 @@ def _(d: Evidence) -> None:
     d["grants"].append(old.grant(2, "n2", outcome="void", members=("n1", "n3"), inc="i2"))
 
 
-def stopped_at(d: Evidence, lsn: str) -> None:
-    del d["nodes"][2]["probe"]
-    d["nodes"][2]["operations"]["last"] = "stop"
-    d["nodes"][2]["stopped"] = {"condition": "present", "order": 8, "incarnation": "i3", "epoch": 1, "timeline": 1, "end_lsn": lsn}
-
-
 @case("primary-beside-a-stopped-member", "permit", all_returned, 0)
 def _(d: Evidence) -> None:
     """The candidate has all WAL of n3."""
@@ -140,3 +142,9 @@ def _(d: Evidence) -> None:
     """Rule 550 does not compare a stopped server."""
     d["nodes"][0]["probe"] = old.probe(8, inc="i1")
     stopped_at(d, old.LSN_AHEAD)
+
+
+@case("claimant-offline-after-a-void-claim", "permit", returned)
+def _(d: Evidence) -> None:
+    """A commit of that epoch would be on n1 or n2."""
+    d["grants"].append(old.grant(2, "n3", outcome="void", members=("n1", "n2"), inc="i3"))

@@ -2,7 +2,7 @@
 /*
  * This file changes the contract through the server module, without a restart
  * (P6-S1). Every run takes all steps, so a run also completes or cancels an
- * interrupted change. design.md gives the reason for each step.
+ * interrupted change. servers.md gives the reason for each step.
  */
 #include "authority/receipts.h"
 #include "commands/contract/contract_setting.h"

@@ -143,10 +143,15 @@
   predicate NoBudget{L}(struct vouch_evidence *e) =
     \exists integer g; LastPromotion(e, g) && e->grants[g].contract.k == 0;
 
+  predicate OthersOnline{L}(struct vouch_evidence *e, integer i) =
+    \forall integer j; 0 <= j < e->node_count && j < e->witnesses.count &&
+      j != i ==> e->nodes[j].online == VOUCH_YES;
+
   predicate DoubtfulVoid{L}(struct vouch_evidence *e, integer g, integer epoch) =
     e->grants[g].outcome == VOUCH_GRANT_VOID && epoch < e->grants[g].epoch &&
-    e->nodes[e->grants[g].holder].online != VOUCH_NO &&
-    !Uninterrupted(e, e->grants[g].holder);
+    !Uninterrupted(e, e->grants[g].holder) &&
+    (e->nodes[e->grants[g].holder].online != VOUCH_NO ||
+     !OthersOnline(e, e->grants[g].holder));
 
   predicate VoidsAreVerified{L}(struct vouch_evidence *e, integer epoch) =
     \forall integer g; 0 <= g < e->grant_count ==> !DoubtfulVoid(e, g, epoch);

@@ -51,6 +51,8 @@ struct vouch_evidence {
 	struct vouch_branch_facts branch;
 	struct vouch_sites_facts site;
 	struct vouch_resume_facts resume;
+#endif
+#ifdef VOUCH_HAS_INTEGRITY_FACTS
 	/* The highest WAL position of each node's former incarnations, by its
 	 * own records and by those of the others. Zero from the count on. */
 	uint32_t former_count;

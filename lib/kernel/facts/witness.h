@@ -11,19 +11,20 @@
 
 #include "kernel/facts/facts.h"
 
+/* Only the proof of intact.c sees the facts from which a node is judged. That
+ * shows that no other rule reads them. */
+#if !defined(__FRAMAC__) || defined(VOUCH_DEFINES_INTACT)
+#define VOUCH_HAS_INTEGRITY_FACTS
+#endif
+
 /* What one node reports of its own records. */
 struct vouch_node_witness {
-	/* Its state directory once had every grant, and has lost none since. */
-	enum vouch_answer journal;
-	/* Pacemaker has run there without interruption since that moment. */
+	/* YES: it may run release 0.4.0, which needs no majority for a
+	 * failover. */
+	enum vouch_answer earlier_release;
+	/* Pacemaker has run there without interruption since its state
+	 * directory had every grant. */
 	enum vouch_answer uninterrupted;
-	/* The primary's flush position at that moment, which bounds all that
-	 * this node acknowledged earlier. Zero: its own claim has proven that
-	 * it had every commit, or it runs release 0.4.0. */
-	uint64_t primary_epoch, primary_lsn;
-	/* Its agent keeps the server down until the data directory is replaced.
-	 */
-	enum vouch_answer needs_rejoin;
 	/* The newest grant in its journal that took place; 0: none. */
 	uint64_t epoch;
 	uint8_t holder;
@@ -35,9 +36,17 @@ struct vouch_node_witness {
 	/* YES: the last grant does not list this node as a member, or that
 	 * grant's list is unknown. The CIB may be outdated. */
 	enum vouch_answer removed;
-	/* YES: it may run release 0.4.0, which needs no majority for a
-	 * failover. */
-	enum vouch_answer earlier_release;
+#ifdef VOUCH_HAS_INTEGRITY_FACTS
+	/* Its state directory once had every grant, and has lost none since. */
+	enum vouch_answer journal;
+	/* The primary's flush position at that moment, which bounds all that
+	 * this node acknowledged earlier. Zero: its own claim has proven that
+	 * it had every commit, or it runs release 0.4.0. */
+	uint64_t primary_epoch, primary_lsn;
+	/* Its agent keeps the server down until the data directory is replaced.
+	 */
+	enum vouch_answer needs_rejoin;
+#endif
 };
 
 struct vouch_witness_facts {

@@ -48,7 +48,10 @@ enum vouch_members {
   logic integer CountAmong{L}(struct vouch_evidence *e, integer members,
 			      integer n) =
     n <= 0 ? 0 :
-    CountAmong(e, members, n - 1) + (Among(e, members, n - 1) ? 1 : 0);
+    CountAmong(e, members, n - 1) +
+    ((e->witnesses.count == 0 || n - 1 < e->witnesses.count) &&
+     (members == VOUCH_CONFIGURED ||
+      e->witnesses.nodes[n - 1].removed != VOUCH_YES) ? 1 : 0);
 
   // The candidate's WAL shows that this other node has never had the data.
   predicate Unjoined{L}(struct vouch_evidence *e, integer i) =

@@ -1190,10 +1190,14 @@ static int has_whole_journal(evidence_t *e, uint8_t node)
 {
 	const struct vouch_grant *last = last_promoted(e);
 	uint32_t published = 0, doubts = 0;
+	uint64_t absent = 0;
 
+	for (uint8_t i = 0; i < e->node_count && i < e->witnesses.count; i++)
+		absent |= (uint64_t)!yes(e->nodes[i].online) << i;
 	for (const struct vouch_grant *g = e->grants; last && g < e->grants + e->grant_count; g++)
 		doubts += g->epoch > last->epoch && g->outcome == VOUCH_GRANT_VOID &&
-			  e->nodes[g->holder].online != VOUCH_NO && !is_running_since_verified(e, g->holder);
+			  !is_running_since_verified(e, g->holder) &&
+			  (e->nodes[g->holder].online != VOUCH_NO || (absent & ~(UINT64_C(1) << g->holder)));
 	for (uint8_t i = 0; i < e->node_count; i++)
 		published += yes(e->nodes[i].online) &&
 			     (e->witnesses.nodes[i].journal != VOUCH_UNKNOWN || yes(e->witnesses.nodes[i].needs_rejoin));

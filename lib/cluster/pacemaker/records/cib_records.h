@@ -166,7 +166,7 @@ void vouch__record_unescape(char *text);
 
 /*
  * The digest covers all in the CIB that one database's decision may depend on
- * (P6-A1). Promotions of other databases do not change it; design.md, "Many
+ * (P6-A1). Promotions of other databases do not change it; clusters.md, "Many
  * databases", explains why that is enough.
  */
 
