@@ -272,7 +272,7 @@ static void journals_suppose(struct waiting *it)
 }
 
 /* A member that has joined, and publishes nothing or cannot open its journal,
- * may be a witness again later (regression silent-member-counts-for-half). */
+ * may be a witness again later, without this grant. */
 static void blank_members_find(struct waiting *it)
 {
 	VOUCH_LOCAL(struct vouch_testimony, testimony);

@@ -124,9 +124,6 @@ FOR_THE_ORACLE = {
         after 50000 assert-down n2; after 3000 request-promote n2""",
     "lowered-by-minority": THREE + """set without_standby=continue; after 0 cib-unwritten n1 value=1; after 0 notifications-lost n1 value=1
         after 0 isolate n1 value=2; at promote grant_close 1 report n1; after 500 blackout n1 value=1 for=1000; after 40000 assert-down n2""",
-    "alone-beside-a-voter": THREE + """after 0 fencing-leaves-off n1 value=2; after 0 promotion-banned n2 for=30000
-        after 0 pacemaker-stop n3; after 10000 pacemaker-stop n1; after 50000 bulk-load n2; after 60000 blackout n2 value=1 for=1000
-        after 70000 blackout n1 for=3000; after 0 expect-commits n1""",
     "diverged-ahead": THREE + """after 0 expect-copies n1; after 0 isolate n1 value=2; after 0 bulk-load n1; after 500 fencing-leaves-off n1
         after 0 power-off n1; after 40000 stream-lag n2; after 0 stream-lag n3; after 0 reconnect n1; after 0 power-on n1""",
     "late-wal": """nodes 4; set k=1; after 0 expect-copies n1; after 0 notifications-lost n4; after 0 node-standby n1

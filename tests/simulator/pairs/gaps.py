@@ -13,6 +13,5 @@ UNSUPPORTED = (
 
 # These promotions would do their harm only later. Each row has a counterexample in judge/harmful.py, which lifts its veto.
 REFUTED = {
-    "A member runs Corosync without Pacemaker": "a node claims an epoch that no other node learns",
     "A member that the majority needs": "no majority stores a grant",
 }

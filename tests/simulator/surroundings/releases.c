@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A member stores no grant in time, like a member of release 0.3.0. */
+/* A member stores no grant in time, and waits for no majority. Its grants are
+ * like those that release 0.4.0 gives to a minority. */
+#include "authority/receipts.h"
 #include "model.h"
 #include "pacemaker/daemons.h"
 #include "resource/machine/run.h"
@@ -10,6 +12,17 @@ SIM_REPLACE(void, agent_grant_watch_keep)(struct agent_run *run)
 {
 	if (!(storing_none & NODE(sim_here())))
 		__real_agent_grant_watch_keep(run);
+}
+
+SIM_REPLACE(enum vouch_error_code, vouch__majority_await)
+(struct vouch_context *context, const struct vouch_majority_facts *decided,
+ const struct vouch_cluster_grant *grant, struct vouch_deadline deadline,
+ struct vouch_error *error)
+{
+	if (storing_none & NODE(sim_here()))
+		return VOUCH_OK;
+	return __real_vouch__majority_await(context, decided, grant, deadline,
+					    error);
 }
 
 static int grant_watch_remove(struct sim_target target)
