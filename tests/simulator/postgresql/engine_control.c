@@ -13,15 +13,8 @@ static void command_line_set(struct pg_run *run,
 
 	vouch__terms_of_config(config, &terms);
 	run->contract = pg_contract_of(&terms);
-	for (int i = 0; i < run->contract.count && terms.k > 0; i++) {
-		const struct vouch_member *member =
-			vouch__config_member(config, terms.members[i]);
-
-		run->names[run->contract.members[i]] =
-			member && how->plain[member - config->members]
-				? PG_PLAIN
-				: pg_unique();
-	}
+	for (int i = 0; i < run->contract.count && terms.k > 0; i++)
+		run->names[run->contract.members[i]] = pg_unique();
 	VOUCH_COPY(run->incarnation, how->incarnation);
 	VOUCH_COPY(run->seal, how->seal);
 	run->refuses_reads = how->refuses_reads;
