@@ -54,7 +54,9 @@ static int has_grant(const struct vouch_evidence *evidence,
 			continue;
 		is_known = 1;
 		is_disowned |= it->outcome == VOUCH_GRANT_DISOWNED;
-		is_weaker |= it->contract.k <= (uint32_t)grant->k;
+		/* Rule 520 reads only the rows of the candidate's epoch. */
+		is_weaker |= it->epoch > OWN_EPOCH(evidence) &&
+			     it->contract.k <= (uint32_t)grant->k;
 	}
 	VOUCH_EACH (row, evidence->contracts, evidence->contract_count)
 		is_weaker |= row->epoch == grant->epoch &&

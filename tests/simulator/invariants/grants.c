@@ -100,6 +100,7 @@ static struct version *version_take(const struct vouch_cluster_grant *grant)
 				.previous = versions,
 				.claim = claim ? claim : it,
 				.node = sim_node_find(grant->holder),
+				.process = sim_self(),
 				.made_ms = sim_now() };
 	it->claim->newest = versions = it;
 	INVARIANT("grant", it->node == sim_here(),
@@ -121,9 +122,12 @@ void invariants_claim(const struct vouch_cluster_grant *grant)
 	truth->is_witness = 1;
 	if (it->claim == it)
 		evidence_recheck();
+	else if (it->process == sim_self() &&
+		 vouch__amendment_is_pending(grant))
+		duty_amend(it);
 }
 
-void invariants_outcome(const struct vouch_cluster_grant *grant)
+void outcome_check(const struct vouch_cluster_grant *grant)
 {
 	struct version *claim = version_take(grant)->claim;
 	const struct pg_record *wal = pg_servers[claim->node].data.written;
@@ -136,7 +140,7 @@ void invariants_outcome(const struct vouch_cluster_grant *grant)
 	INVARIANT("outcome",
 		  grant->outcome != VOUCH_GRANT_VOID ||
 			  !claim->has_acknowledged || !is_within_budget() ||
-			  truths[claim->node].lost_ms >= claim->made_ms,
+			  truths[claim->node].reverted_ms >= claim->made_ms,
 		  "epoch %" PRIu64 " is recorded as void, but has commits",
 		  grant->epoch);
 	INVARIANT("outcome",
@@ -145,6 +149,12 @@ void invariants_outcome(const struct vouch_cluster_grant *grant)
 		  "epoch %" PRIu64 " is recorded as done, but %s was not "
 		  "promoted",
 		  grant->epoch, grant->holder);
+}
+
+void invariants_close(const struct vouch_cluster_grant *grant)
+{
+	outcome_check(grant);
+	duty_close(version_take(grant)->claim, grant->outcome);
 }
 
 /* Two processes may copy the same grant at once, so the last record may lack
@@ -156,7 +166,7 @@ static void grant_store(struct journal *journal,
 	struct stored *stored = &journal->grants[grant->epoch % EPOCHS_MAX];
 	const struct version *before = stored->version;
 
-	invariants_outcome(grant);
+	outcome_check(grant);
 	INVARIANT("journal",
 		  grant->k == it->grant.k &&
 			  members_of(grant) == members_of(&it->grant),
@@ -256,6 +266,15 @@ const struct version *journal_newest(int node, int64_t at)
 			return it->since_ms < at ? it->version : NULL;
 	}
 	return NULL;
+}
+
+enum vouch_grant_outcome journal_outcome(int node, const struct version *claim)
+{
+	const struct stored *it =
+		&journals[node].grants[claim->grant.epoch % EPOCHS_MAX];
+
+	return it->version && it->version->claim == claim ? it->outcome
+							  : VOUCH_GRANT_UNKNOWN;
 }
 
 void journal_snapshot(int node)

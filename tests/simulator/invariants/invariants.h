@@ -7,6 +7,8 @@
 #ifndef VOUCH_SIMULATOR_INVARIANTS_H
 #define VOUCH_SIMULATOR_INVARIANTS_H
 
+#include <stdint.h>
+
 #include "storage/state_files.h"
 
 struct inode;
@@ -32,7 +34,7 @@ void invariants_settled(void);
 
 /* This node has put a claim or an amendment into the CIB. */
 void invariants_claim(const struct vouch_cluster_grant *grant);
-void invariants_outcome(const struct vouch_cluster_grant *grant);
+void invariants_close(const struct vouch_cluster_grant *grant);
 void invariants_journal_sync(void);
 void invariants_journal_rotate(const struct inode *inode);
 void invariants_journal_report(const char *text);
@@ -58,6 +60,14 @@ void invariants_connection(int node);
 void invariants_admission(int standby, const struct pg_record *barrier);
 /* The server module shows the commits up to that record to the clients. */
 void invariants_read(int node, const struct pg_record *record);
+
+/* --- duties.c --- */
+
+void invariants_contract_request(uint64_t serial);
+/* vouch names that server, and a standby name, in the service file. */
+void invariants_upstream(int upstream, unsigned name);
+/* The calling process ends by itself. */
+void invariants_exit(int status);
 
 /* --- evidence.c --- */
 

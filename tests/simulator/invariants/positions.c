@@ -84,6 +84,7 @@ void invariants_start(void)
 
 	if (is_tampered(node, self->began_ms))
 		return;
+	duty_start();
 	if (!it->identity)
 		it->identity = server->data.identity;
 	INVARIANT("incarnation",
@@ -102,6 +103,13 @@ void invariants_start(void)
 }
 
 /* --- the positions of the members ----------------------------------------- */
+
+static struct json_object *entry_of(struct json_object *file, const char *key,
+				    int node)
+{
+	return json_object_object_get(json_object_object_get(file, key),
+				      NAME(node));
+}
 
 static void entries_check(struct json_object *entries)
 {
@@ -188,6 +196,33 @@ static void noted_check(struct json_object *before, struct json_object *entries)
 	}
 }
 
+/* Until a primary has been seen, the position of a replaced incarnation may be
+ * the only sign that its journal was rolled back. */
+static void former_check(struct json_object *before, struct json_object *file)
+{
+	const int here = sim_here();
+
+	if (truths[here].primary_seen_ms >= self->began_ms ||
+	    state_text(here, VOUCH_FILE_MARKER) ||
+	    !is_unchanged(here, VOUCH_FILE_MARKER, self->began_ms))
+		return;
+	EACH_NODE (node, ALL_NODES) {
+		struct json_object *old = entry_of(before, "nodes", node);
+		struct json_object *it = entry_of(file, "nodes", node);
+		struct json_object *former = entry_of(file, "former", node);
+
+		INVARIANT(
+			"position",
+			!it || (!is_lower(former,
+					  entry_of(before, "former", node)) &&
+				(!number_of(it, "lsn") ||
+				 has_incarnation(it, "incarnation", old) ||
+				 !is_lower(former, old))),
+			"%s forgets the position of a former incarnation of %s",
+			NAME(here), NAME(node));
+	}
+}
+
 void invariants_positions_publish(const char *text)
 {
 	VOUCH_OWNED_JSON(json) = text_parse(text);
@@ -263,6 +298,8 @@ void invariants_file_replace(enum vouch_state_file row, const char *before,
 	if (row == VOUCH_FILE_NOTED)
 		noted_check(json_object_object_get(old, "nodes"),
 			    json_object_object_get(json, "nodes"));
+	if (row == VOUCH_FILE_NOTED)
+		former_check(old, json);
 	if (row == VOUCH_FILE_STOPPED)
 		stop_record_check(node, json);
 	if (row == VOUCH_FILE_DISCONNECTED && number_of(json, "epoch"))

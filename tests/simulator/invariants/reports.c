@@ -7,9 +7,8 @@
 
 /* Each applies while the node's attribute is that text. */
 static struct {
-	const char *stopped, *unopened, *disconnection;
+	const char *stopped, *from_files, *disconnection;
 	const struct version *lost;
-	uint64_t unopened_lsn;
 } reports[SIM_NODES_MAX];
 
 /* --- disconnections ------------------------------------------------------- */
@@ -64,7 +63,7 @@ static void grants_check(int node, struct json_object *grants)
 	VOUCH_EACH_ELEMENT (json, grants) {
 		if (!vouch__grant_parse(json, &grant))
 			continue;
-		invariants_outcome(&grant);
+		outcome_check(&grant);
 		has_newest |= newest && grant.epoch == newest->grant.epoch &&
 			      grant.amendment.number >=
 				      newest->grant.amendment.number;
@@ -101,9 +100,8 @@ void invariants_testimony_publish(const char *text)
 		  "%s is verified, but has seen no primary in this run",
 		  NAME(node));
 	reports[node].stopped = number_of(stopped, "lsn") ? text : NULL;
-	reports[node].unopened_lsn =
-		number_of(json_object_object_get(json, "unopened"), "end_lsn");
-	reports[node].unopened = reports[node].unopened_lsn ? text : NULL;
+	/* Only a report from the files has this field. */
+	reports[node].from_files = strstr(text, "history_crc") ? text : NULL;
 }
 
 /* --- a running server ----------------------------------------------------- */
@@ -123,7 +121,7 @@ void reports_check(int node)
 		return;
 	INVARIANT("file report",
 		  !shown->testimony ||
-			  shown->testimony != reports[node].unopened,
+			  shown->testimony != reports[node].from_files,
 		  "%s publishes the end of its WAL, but has a WAL receiver",
 		  NAME(node));
 	INVARIANT("report", !shown->journal || shown->journal[0] == '{',

@@ -123,6 +123,7 @@ void invariants_primary_see(int primary)
 		return;
 	truth->verified_run = daemons[sim_here()].started_ms;
 	truth->is_witness = 1;
+	truth->primary_seen_ms = sim_now();
 }
 
 void invariants_step(void)
@@ -130,12 +131,22 @@ void invariants_step(void)
 	for (int node = 0; node < sim_node_count; node++) {
 		if (truths[node].flushed != pg_servers[node].data.flushed)
 			flush_note(node);
+		if (sim_disk_error(node))
+			truths[node].failed_ms = sim_now();
 		if (pg_servers[node].run.incarnation[0])
 			reports_check(node);
 	}
 }
 
 /* --- a healthy cluster ---------------------------------------------------- */
+
+static int is_recent(int node, struct json_object *position, int limit_ms)
+{
+	const struct pg_record *record = pg_record_before(
+		pg_servers[node].data.flushed, number_of(position, "lsn"));
+
+	return record && record->committed_ms + limit_ms > sim_wall_clock(node);
+}
 
 /* A record that is never written contradicts nothing, and protects nothing. */
 static void records_check(int node)
@@ -145,28 +156,38 @@ static void records_check(int node)
 		line_parse(state_text(node, VOUCH_FILE_NOTED));
 	VOUCH_OWNED_JSON(testimony) =
 		text_parse(daemons[node].attributes.testimony);
-	const struct pg_record *marked = pg_record_before(
-		pg_servers[node].data.flushed, number_of(mark, "lsn"));
 	const char *uninterrupted = vouch__json_text(
 		json_object_object_get(testimony, "granted"), "uninterrupted");
 
-	INVARIANT("records",
-		  marked && marked->committed_ms + 80000 > sim_wall_clock(node),
+	INVARIANT("records", is_recent(node, mark, 80000),
 		  "the high-water mark of %s does not advance", NAME(node));
+	if (sim_is_standalone)
+		return;
 	EACH_NODE (other, ALL_NODES & ~NODE(node))
 		INVARIANT("records",
-			  sim_is_standalone || json_object_object_get(
-						       json_object_object_get(
-							       noted, "nodes"),
-						       NAME(other)),
-			  "%s has no position of %s", NAME(node), NAME(other));
+			  is_recent(other,
+				    json_object_object_get(
+					    json_object_object_get(noted,
+								   "nodes"),
+					    NAME(other)),
+				    120000),
+			  "%s has no recent position of %s", NAME(node),
+			  NAME(other));
 	INVARIANT("records",
-		  sim_is_standalone || (daemons[node].attributes.positions &&
-					strcmp(uninterrupted, "yes") == 0 &&
-					journal_newest(node, sim_now()) ==
-						grant_in_force(sim_primary())),
-		  "%s has not published its positions, its last grant, or that "
-		  "it is verified",
+		  daemons[node].attributes.positions &&
+			  strcmp(uninterrupted, "yes") == 0,
+		  "%s has not published its positions, or that it is verified",
+		  NAME(node));
+	INVARIANT("records",
+		  journal_newest(node, sim_now()) == grant_in_force(0) &&
+			  journal_outcome(node, grant_in_force(0)) ==
+				  VOUCH_GRANT_DONE,
+		  "the journal of %s lacks the last promotion", NAME(node));
+	INVARIANT("records",
+		  (node == 0 || state_text(node, VOUCH_FILE_TEXT_ORDER)) &&
+			  (state_text(node, VOUCH_FILE_MODULE_REQUIRED) ||
+			   !pg_has_module(&pg_servers[node].run)),
+		  "%s has not recorded the collations, or the server module",
 		  NAME(node));
 }
 
@@ -189,7 +210,7 @@ static void snapshot(int node)
 static void rollback(int node)
 {
 	truths[node].is_witness = was_witness[node];
-	invariants_storage_lose(node);
+	truths[node].lost_ms = truths[node].reverted_ms = sim_now();
 	journal_rollback(node);
 }
 

@@ -26,6 +26,7 @@ struct version {
 	struct version *previous; /* in the list of all versions */
 	struct version *claim;	  /* with the amendment 0 */
 	int node;
+	pid_t process;
 	int64_t made_ms;
 	unsigned stored_on; /* the journals that have ever synced it */
 	/* The rest is set only in a claim. */
@@ -38,13 +39,14 @@ extern struct truth {
 	uint64_t reached[TIMELINES_MAX];
 	const struct pg_record *flushed;
 	/* These times are 0 until that has happened. */
-	int64_t lost_ms, damaged_ms, replaced_ms, written_ms[VOUCH_FILE_COUNT];
+	int64_t lost_ms, reverted_ms, damaged_ms, replaced_ms,
+		written_ms[VOUCH_FILE_COUNT];
 	unsigned identity; /* of the directory since `replaced_ms` */
 	/* The last run of Pacemaker in which it has seen or been the primary.
 	 */
 	int64_t verified_run;
 	int is_witness;
-	int64_t fenced_ms;
+	int64_t fenced_ms, failed_ms, primary_seen_ms;
 	/* Its last claim, and the run of the server that it has promoted. */
 	struct version *claim, *promoted;
 	unsigned promoted_run;
@@ -81,6 +83,9 @@ struct version *claim_find(uint64_t epoch, const char *incarnation);
 /* Returns the newest grant that the node's journal had synced at that time, and
  * that is not void, or NULL. */
 const struct version *journal_newest(int node, int64_t at);
+/* Returns the outcome that the journal has for that claim, or 0. */
+enum vouch_grant_outcome journal_outcome(int node, const struct version *claim);
+void outcome_check(const struct vouch_cluster_grant *grant);
 void journal_snapshot(int node);
 void journal_rollback(int node);
 void journal_erase(int node);
@@ -97,6 +102,12 @@ void stop_record_check(int node, struct json_object *record);
 /* Checks what must hold as long as the node publishes it. */
 void reports_check(int node);
 void disconnection_check(int node, int holder, uint64_t epoch);
+
+/* --- duties.c --- */
+
+void duty_close(const struct version *claim, enum vouch_grant_outcome outcome);
+void duty_amend(const struct version *amendment);
+void duty_start(void);
 
 /* --- evidence.c --- */
 

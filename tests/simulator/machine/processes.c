@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+#include "invariants/invariants.h"
 #include "machine/internal.h"
 
 enum { FIRST_PID = 1000, PIDS_MAX = 65536 };
@@ -114,8 +115,10 @@ SIM_REPLACE(_Noreturn void, _exit)(int status)
 {
 	if (!self)
 		__real__exit(status);
-	if (status != SIM_KILLED)
+	if (status != SIM_KILLED) {
 		durability_check("its end");
+		invariants_exit(status);
+	}
 	statuses[self->pid] = (int16_t)status;
 	is_exiting = 1;
 	coroutine_yield();

@@ -244,7 +244,7 @@ outcome_write(const struct vouch_cluster_grant *found,
 					"the grant was removed");
 	closed = copy_of(found, sizeof(*found));
 	closed->outcome = outcome;
-	invariants_outcome(closed);
+	invariants_close(closed);
 	grant_put(closed->epoch, closed);
 	return VOUCH_OK;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The entries that set and read whom this node's standby follows. */
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 
 enum { PATIENCE_MS = 1500 };
@@ -18,8 +19,10 @@ enum vouch_error_code pg_service_write(struct pg_server *server, int upstream,
 {
 	sim_boundary("engine.service_write");
 	VOUCH_TRY(pg_writable_check(server, error));
-	if (upstream != SIM_NO_NODE)
+	if (upstream != SIM_NO_NODE) {
 		VOUCH_TRY(pg_report_check(server, error));
+		invariants_upstream(upstream, name);
+	}
 	server->data.has_service = 1;
 	server->data.upstream = upstream;
 	server->data.name = name;

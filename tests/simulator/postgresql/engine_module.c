@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The entries that load, observe and command the server module. */
+#include "invariants/invariants.h"
 #include "postgresql/server.h"
 
 static const char missing[] = "the server module is not installed";
@@ -124,6 +125,7 @@ static enum vouch_error_code contract_apply(const struct vouch_config *config,
 
 	VOUCH_TRY(module_connect("engine.contract_apply", deadline, &session,
 				 error));
+	invariants_contract_request(serial);
 	vouch__terms_of_config(config, &terms);
 	*request = (struct request){ .run = run,
 				     .serial = serial,
