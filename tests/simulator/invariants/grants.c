@@ -332,10 +332,7 @@ static int has_majority(const struct version *it)
 	EACH_NODE (node, ALL_NODES) {
 		if (strstr(list, NAME(node)))
 			members |= NODE(node);
-		/* A minority with quorum still makes a grant. */
-		if (truths[node].lost_ms || truths[node].damaged_ms ||
-		    !daemons[it->node].cib.nodes[node].is_online ||
-		    !cib_is_current(node))
+		if (truths[node].lost_ms || truths[node].damaged_ms)
 			excused |= NODE(node);
 	}
 	return sim_is_standalone || it->claim->is_asserted ||
@@ -420,6 +417,9 @@ void invariants_promotion_request(void)
 		  "%s is promoted, and a restart would not hold its reads",
 		  NAME(node));
 	evidence_use(claim);
+	INVARIANT("majority", has_majority(claim),
+		  "%s is promoted, and only %s have epoch %" PRIu64, NAME(node),
+		  set_text(claim->stored_on), claim->grant.epoch);
 	/* The server was restarted, or a later promotion has overtaken this one
 	 * while its machine was suspended. */
 	if (run->began_us != claim->grant.run || !is_within_budget() ||

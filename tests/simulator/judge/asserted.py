@@ -32,4 +32,7 @@ ASSERTED = {
         Change("lib/standby/disconnect.c", "disconnect", "runs(config) != VOUCH_NO", "runs(config) == VOUCH_NO")]),
     "a recorded position that falls": ("failover-beside-a-rollback", "invariant position", [
         Change("lib/records/peers/peer_positions.c", "is_news", "replayed_lsn > note->lsn", "replayed_lsn != note->lsn")]),
+    "a promotion that waits for no majority": ("failover", "invariant majority", [
+        returns("lib/authority/majority.c", "vouch__majority_await", "VOUCH_OK"),
+        returns("lib/resource/worker/grant_watch.c", "agent_grant_watch_keep")]),
 }
