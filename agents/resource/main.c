@@ -153,6 +153,8 @@ static int agent_load(struct agent *agent, const char *action,
 	if (!is_to_leave_alone(agent, action, &error))
 		return 1;
 	*code = agent_parameters_refuse(0, action, &error);
+	if (is_monitor && agent_is_probe())
+		agent_absence_report(agent);
 	return 0;
 }
 

@@ -14,6 +14,7 @@
 #include "records/peers/testimony.h"
 #include "resource/machine/run.h"
 #include "resource/worker/jobs.h"
+#include "resource/worker/worker.h"
 #include "storage/lock_file.h"
 #include "storage/state_file.h"
 
@@ -196,13 +197,15 @@ enum ocf_exitcode agent_grants_watch(struct agent *agent)
 	return PCMK_OCF_OK;
 }
 
-static void absence_report(struct agent *agent)
+void agent_absence_report(struct agent *agent)
 {
-	VOUCH_OWNED_CONTEXT(context) = { .config = &agent->config };
+	const struct vouch_config *config = &agent->config;
+	VOUCH_OWNED_CONTEXT(context) = { .config = config };
 
-	if (vouch__state_mount_check(&agent->config, VOUCH_IGNORED) ==
-		    VOUCH_OK &&
-	    agent_cluster_open(agent, &context, VOUCH_IGNORED) == VOUCH_OK)
+	if (config->member_count > 2 &&
+	    vouch__state_mount_check(config, VOUCH_IGNORED) == VOUCH_OK &&
+	    agent_cluster_open(agent, &context, VOUCH_IGNORED) == VOUCH_OK &&
+	    vouch__state_is_there(config, VOUCH_FILE_SEEN) == VOUCH_NO)
 		AGENT_WARN(context.cluster_ops->report_set(
 			context.cluster, agent_within(agent, RETRY_MS),
 			VOUCH_JOURNAL_REPORT, VOUCH_NO_JOURNAL, &warning));
@@ -228,7 +231,7 @@ void agent_grant_watch_keep(struct agent_run *run)
 	    vouch__state_is_there(config, VOUCH_FILE_SEEN) == VOUCH_NO) {
 		if (run->action == AGENT_PROBE &&
 		    !vouch__lock_file_exists(config, VOUCH_FILE_GRANT_LOCK))
-			absence_report(run->agent);
+			agent_absence_report(run->agent);
 	} else if (vouch__lock_file_create(config, VOUCH_FILE_GRANT_LOCK)) {
 		agent_job_request(AGENT_JOB_GRANTS);
 	}

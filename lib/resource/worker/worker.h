@@ -17,4 +17,8 @@ struct agent_program {
 enum ocf_exitcode agent_worker_run(const struct agent_program *program);
 void agent_job_run(const struct agent_program *program, const char *job);
 
+/* Reports that this node has no records, if that is so. Otherwise a claim that
+ * needs every member would wait for its confirmation (grant_watch.c). */
+void agent_absence_report(struct agent *agent);
+
 #endif
