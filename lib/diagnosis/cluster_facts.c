@@ -378,10 +378,12 @@ static int may_not_recur(const struct vouch_facts *facts, uint8_t lost,
 	    node != facts->here &&
 	    facts->evidence->witnesses.nodes[node].uninterrupted != VOUCH_YES)
 		return 1;
-	return facts->here == lost
-		       ? facts->evidence->witnesses.doubted != 0 &&
-				 verdict->deciding_rule == VOUCH_RULE_WITNESSED
-		       : facts->refusals[facts->here] != VOUCH_REFUSAL_NONE;
+	/* It also publishes only later that it has verified a replaced CIB. */
+	if (verdict->deciding_rule == VOUCH_RULE_WITNESSED &&
+	    facts->evidence->witnesses.doubted != 0)
+		return 1;
+	return facts->here != lost &&
+	       facts->refusals[facts->here] != VOUCH_REFUSAL_NONE;
 }
 
 /* Returns true if the report of `from` shows that it cannot query `to`. A

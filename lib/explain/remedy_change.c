@@ -454,6 +454,7 @@ static void node_fence(struct vouch_evidence *evidence, uint8_t i,
 	entry->completed_s = latest < UINT64_MAX ? latest + 1 : latest;
 	entry->in_snapshot = VOUCH_NO;
 	memset(&node->probe, 0, sizeof(node->probe));
+	evidence->witnesses.nodes[i].uninterrupted = VOUCH_UNKNOWN;
 	node->online = VOUCH_NO;
 	node->unclean = VOUCH_NO;
 	member_remove(&evidence->before, node->cluster_id);

@@ -10,6 +10,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/authority/incarnation.h"
 #include "records/authority/marker.h"
+#include "records/peers/testimony.h"
 #include "storage/state_file.h"
 #include "tests/crash/disk.h"
 #include "tests/crash/reading.h"
@@ -156,6 +157,8 @@ static int follower(const struct vouch_config *config)
 	     vouch__record_snapshot(journal, 1, "n1", &history, &error) ==
 		     VOUCH_OK;
 	vouch__journal_close(journal);
+	vouch__testimony_claimed(&(struct vouch_context){ .config = config }, 1,
+				 vouch__deadline_in(1000));
 	return ok;
 }
 

@@ -387,10 +387,12 @@ static enum vouch_error_code epoch_write(const struct vouch_config *config,
 
 /* --- the cluster ------------------------------------------------------------------------ */
 
-/* Somebody leaves once the evidence is collected; or comes and goes from then on. */
+/* Somebody leaves once the evidence is collected; or comes and goes from then on. With
+ * 3, that begins only while the claim waits for its majority. */
 static uint64_t ring_left(void)
 {
-	if (!world_now.view_leaves || ++world_now.views <= 2)
+	if (!world_now.view_leaves ||
+	    ++world_now.views <= (world_now.view_leaves == 3 ? 4 : 2))
 		return 0;
 	return world_now.view_leaves > 1 ? (uint64_t)world_now.views : 1;
 }
@@ -465,6 +467,22 @@ static enum vouch_error_code copy_confirm(struct vouch_cluster *cluster,
 	(void)deadline;
 	(void)node;
 	return fails() ? no_answer(error, VOUCH_E_CLUSTER) : VOUCH_OK;
+}
+
+/* n3 has kept its journal. Like n2, it was restarted. */
+static enum vouch_error_code notes_observe(struct vouch_cluster *cluster,
+					   struct vouch_deadline deadline,
+					   struct vouch_notes_told *list,
+					   struct vouch_error *error)
+{
+	(void)cluster;
+	(void)deadline;
+	(void)error;
+	list->count = 1;
+	text_put(list->by[0].node, "n3");
+	(void)snprintf(list->by[0].text, sizeof(list->by[0].text), "%s",
+		       WORLD_TESTIMONY);
+	return VOUCH_OK;
 }
 
 /* n3 has synced the newest grant. */
@@ -651,6 +669,7 @@ void world_context(struct vouch_context *context,
 		.grants_observe = grants_observe,
 		.grant_claim = grant_claim,
 		.copy_confirm = copy_confirm,
+		.notes_observe = notes_observe,
 		.reports_observe = reports_observe,
 		.grant_close = grant_close,
 		.seal_observe = seal_observe,

@@ -66,4 +66,10 @@ void world_context(struct vouch_context *context,
 struct vouch_cluster_grant world_grant(uint64_t epoch, const char *holder,
 				       enum vouch_grant_outcome outcome);
 
+/* The node attribute of a restarted member that has kept its journal. */
+#define WORLD_TESTIMONY                                                        \
+	"{\"nodes\":{},\"granted\":{\"format\":1,\"generation\":0,"            \
+	"\"grants\":[],\"journal\":\"yes\",\"uninterrupted\":\"no\","          \
+	"\"amends\":1,\"admits\":1,\"module\":1}}"
+
 #endif

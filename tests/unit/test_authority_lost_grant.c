@@ -188,6 +188,7 @@ static enum vouch_error_code seen_to_write(const struct vouch_config *config,
 	probe->condition = VOUCH_PRESENT;
 	probe->in_recovery = VOUCH_NO;
 	probe->epoch = held.epoch;
+	probe->replayed_lsn = 1;
 	memcpy(probe->incarnation, held.incarnation, VOUCH_NAME_SIZE);
 	return VOUCH_OK;
 }

@@ -131,8 +131,21 @@ static void a_permit_of_before_a_split_is_none(void **state)
 			 VOUCH_PERMITTED);
 	assert_int_equal(world_now.claims, 1);
 	assert_int_equal(world_now.grants[1].epoch, 2);
-	/* Before, after, and then; the same again; and after the claim. */
-	assert_int_equal(world_now.views, 7);
+	/* Before, after, and then; the same again; after the claim, and its majority. */
+	assert_int_equal(world_now.views, 8);
+}
+
+/* A member may have acknowledged the former primary's commits in that ring. */
+static void no_majority_counts_in_another_ring(void **state)
+{
+	struct vouch_error error = { 0 };
+
+	(void)state;
+	world_now.view_leaves = 3;
+	assert_int_not_equal(operation_promote(&trial.config, &error),
+			     VOUCH_PERMITTED);
+	assert_int_equal(world_now.grants[1].outcome, VOUCH_GRANT_VOID);
+	assert_int_equal(world_now.timeline, 1);
 }
 
 /* The deadline would interrupt the second collection, or the promotion. */
@@ -251,6 +264,7 @@ int main(void)
 		cmocka_unit_test_setup(after_a_split_nothing_is_even_claimed,
 				       begin),
 		cmocka_unit_test_setup(a_permit_of_before_a_split_is_none, begin),
+		cmocka_unit_test_setup(no_majority_counts_in_another_ring, begin),
 		cmocka_unit_test_setup(
 			no_check_is_repeated_just_before_the_deadline, begin),
 		cmocka_unit_test_setup(no_answer_is_no_yes, begin),

@@ -383,10 +383,13 @@ static int is_covered(void)
 	int holds = 0;
 
 	world_now.n1_writable = 0;
+	strcpy(notes.by[notes.count].node, "n3");
+	strcpy(notes.by[notes.count++].text, WORLD_TESTIMONY);
 	assert_int_equal(vouch__collect(&context, &request, NULL, 0,
 					vouch__deadline_in(60000), &collected,
 					NULL),
 			 VOUCH_OK);
+	notes.count--;
 	vouch__decide(&collected, &verdict);
 	assert_int_not_equal(verdict.deciding_rule, VOUCH_RULE_GRANTS_AGREE);
 	VOUCH_EACH (finding, verdict.findings, verdict.finding_count)

@@ -38,7 +38,7 @@ HARMFUL = {
     "the missing node goes on alone": ("absent-at-lowering", [
         Change(MEMBERS, "vouch__saw_every_claim", "evidence->witnesses.nodes[node].uninterrupted == VOUCH_YES &&", "")]),
     "a witness outlasts its Pacemaker": ("absent-at-lowering", [Change(TESTIMONY, "is_uninterrupted", "strcmp(seen->life, life) == 0", "seen->life[0]")]),
-    "a witness without seeing the primary": ("absent-at-lowering", [returns(TESTIMONY, "holder_writes", "1")]),
+    "a witness without seeing the primary": ("absent-at-lowering", [returns(TESTIMONY, "holder_position", "1")]),
     "a minority lowers the contract": ("lowered-by-minority", [Change("lib/kernel/policy.c", "paired", "evidence->node_count > 2", "0")]),
     "no majority stores a grant": ("reused-epoch-hidden", NO_MAJORITY),
     "led without a comparison": ("diverged-ahead", [returns(UPSTREAM, "vouch__log_is_common", "VOUCH_YES")]),
@@ -46,7 +46,7 @@ HARMFUL = {
         "late-wal", [Change(UPSTREAM, "running_compare", "context->engine->follow(", "0 && context->engine->follow(")]),
     "a probe does not record a crash": ("crash-during-cleanup", [returns("lib/resource/actions/action_stop.c", "probed_end_note")]),
     "the policy stops a primary that is then vetoed": ("raising-would-strand", [returns("lib/authority/policy.c", "return_ask", "VOUCH_OK")]),
-    "catching up hides a rollback": ("rolled-back-behind", [returns("lib/explain/wal_source.c", "is_set_back", "0")]),
+    "catching up hides a rollback": ("rolled-back-behind", [Change("lib/explain/wal_source.c", "vouch__wal_source", "VOUCH_NO)", "3)")]),
     "a note that a higher timeline hides": ("rolled-back-and-promoted", [
         Change(POSITIONS, "is_news", "return vouch__timelines_pass(", "return is_beyond(note, probe) || vouch__timelines_pass("),
         Change("lib/kernel/positions.c", "vouch__record_prevails", "its != others", "0")]),
