@@ -57,7 +57,7 @@ cannot_miss(const struct vouch_evidence *evidence, uint8_t peer);
 
 /*@
   requires \valid_read(evidence) && Form(evidence);
-  requires node < evidence->node_count;
+  requires node < VOUCH_NODES_MAX;
   assigns \nothing;
   ensures \result != 0 ==> StaysWitness(evidence, node);
 */
@@ -65,7 +65,7 @@ static int
 is_witness(const struct vouch_evidence *evidence, uint8_t node);
 
 /*@
-  requires \valid_read(evidence) && Bounds(evidence);
+  requires \valid_read(evidence) && Form(evidence);
   requires writer < VOUCH_NODES_MAX;
   assigns \nothing;
   ensures \result.holds != 0 ==> MayLower(evidence, writer);
