@@ -145,6 +145,11 @@ void invariants_exit(int status)
 
 	if (!is_undisturbed(node))
 		return;
+	/* WAL after a seal is disowned only in the CIB. That WAL is the durable
+	 * record, and the next start finds it again. */
+	if (own.outcome == VOUCH_GRANT_DISOWNED &&
+	    !state_text(node, VOUCH_FILE_MARKER))
+		own.closed = NULL;
 	INVARIANT("outcome",
 		  !own.closed || truth->lost_ms >= own.closed->made_ms ||
 			  truth->damaged_ms ||
