@@ -12,6 +12,7 @@
 #include "evidence/collect_receipts.h"
 #include "kernel/intact.h"
 #include "kernel/proof/proof_majority.h"
+#include "kernel/proof/proof_witness.h"
 #include "records/peers/journal_report.h"
 #include "records/peers/member_lists.h"
 #include "records/peers/peer_positions.h"
@@ -69,6 +70,8 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 
 		if (vouch__journal_is_intact(evidence, i))
 			it->is_intact = VOUCH_YES;
+		if (vouch__is_operators_claim(evidence))
+			it->is_new = VOUCH_YES;
 		if (vouch__is_asserted(evidence, i, newest))
 			it->asserted = VOUCH_YES;
 		if (evidence->nodes[i].online == VOUCH_YES)

@@ -165,9 +165,9 @@ def _(d: Evidence) -> None:
     d["own"].update(ended_epoch=1, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
 
 
-@case("uninterrupted-contract-change-beside-a-reinstalled-voter", "veto 710", synchronous)
+@case("uninterrupted-contract-change-beside-a-reinstalled-voter", "permit", synchronous)
 def _(d: Evidence) -> None:
-    """The operator has changed the contract in this ring, but the grant would get no majority."""
+    """The operator has changed the contract in this ring, so the grant only has to be stored."""
     uninterrupted(d)
     reinstalled(d)
     d["own"].update(ended_epoch=0, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])

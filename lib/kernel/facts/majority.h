@@ -43,7 +43,7 @@ enum vouch_journal_state {
 struct vouch_member_storage {
 	enum vouch_journal_state journal;
 	enum vouch_answer is_intact; /* its journal, as intact.h judges it */
-	/* It is configured, but on no list of the grant. */
+	/* It is on no list of the grant, or the claim is an operator's. */
 	enum vouch_answer is_new;
 	/* It runs Pacemaker, and has not joined or has reported that it has no
 	 * records. It becomes a witness only by seeing the primary. */

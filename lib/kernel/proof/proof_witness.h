@@ -106,9 +106,16 @@
     e->claim.kind == VOUCH_KIND_SITE_CEDE ||
     VOUCH_KIND_SITE_TAKE <= e->claim.kind <= VOUCH_KIND_SITE_LOSS;
 
+  predicate OperatorsClaim{L}(struct vouch_evidence *e) =
+    e->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
+    e->claim.kind == VOUCH_KIND_RESTORE ||
+    (e->claim.kind == VOUCH_KIND_PROMOTION && e->own.ended_epoch == 0 &&
+     EndedInRing(e));
+
   predicate CanConfirm{L}(struct vouch_evidence *e, integer i) =
     e->nodes[i].online == VOUCH_YES &&
-    (e->witnesses.count == 0 || New(e, i) || JournalIntact(e, i));
+    (e->witnesses.count == 0 || New(e, i) || OperatorsClaim(e) ||
+     JournalIntact(e, i));
 
   predicate AreUnable{L}(struct vouch_evidence *e, integer members,
 			 integer epoch, subset a, integer n) =
@@ -172,5 +179,11 @@
 */
 int vouch__witness_rules(const struct vouch_evidence *evidence,
 			 struct vouch_verdict *verdict);
+
+/*@
+  OF_EVIDENCE(evidence);
+  ensures \result != 0 ==> OperatorsClaim(evidence);
+*/
+int vouch__is_operators_claim(const struct vouch_evidence *evidence);
 
 #endif

@@ -1324,6 +1324,8 @@ static int is_witnessed(evidence_t *e)
 /* No member is unclean, and the claim can get a majority, or the answers of all members. */
 static int informs_all(evidence_t *e)
 {
+	const int is_by_operator = e->own.ended_epoch == 0 && e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
+				   e->own.ended_leader == e->after.ring_leader;
 	const struct witnesses w = witnesses_of(e);
 	const uint32_t sets[] = { w.members, w.listed };
 	uint32_t asserted = 0, able;
@@ -1334,7 +1336,7 @@ static int informs_all(evidence_t *e)
 		else if (!no(e->nodes[i].unclean))
 			return 0;
 	}
-	able = asserted | (w.online & (e->witnesses.count == 0 ? ~0u : w.whole_journal | w.added));
+	able = asserted | (w.online & (e->witnesses.count == 0 || is_by_operator ? ~0u : w.whole_journal | w.added));
 	for (int i = 0; i < 2; i++)
 		if (size_of(sets[i]) > 2 && (sets[i] & ~w.online & ~asserted) && size_of(sets[i] & able) <= size_of(sets[i] & ~able))
 			return 0;
