@@ -602,8 +602,8 @@ static void a_path_is_never_truncated(void **state)
 	memset(one, '/', sizeof(one) - 2);
 	memcpy(one, "/tmp", 4);
 	memcpy(other, one, sizeof(one));
-	one[sizeof(one) - 2] = 'a';
-	other[sizeof(one) - 2] = 'b';
+	one[sizeof(one) - 2] = '\1';
+	other[sizeof(one) - 2] = '\2';
 	assert_false(vouch__path_is_same(one, other));
 	assert_false(vouch__path_is_replaceable(one));
 	assert_int_equal(vouch__whole_write(&file, &error), VOUCH_E_LIMIT);
