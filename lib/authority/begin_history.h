@@ -124,7 +124,8 @@ vouch__branch_source_check(struct vouch_branching *it);
 /* Publishes the new history to the other nodes, and closes the grant. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__branch_publish(struct vouch_branching *it);
-/* With authorization=operator, authorizes the promotion that follows. */
+/* Renews the assertions for the promotion that follows. With
+ * authorization=operator, also authorizes it. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__branch_authorize(struct vouch_branching *it);
 /* Sets the error for a claim that another grant has superseded. */

@@ -813,6 +813,30 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 	return seal_put(it);
 }
 
+/* A new history takes an epoch, but promotes no node. Without its assertions, the
+ * promotion that follows would have no majority. They stay bound to their ring. */
+static enum vouch_error_code assertions_renew(struct vouch_branching *it)
+{
+	struct vouch_word_list list;
+
+	if (!it->context->cluster)
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__words_observe(it->context, vouch__branch_soon(), &list,
+				       it->error));
+	for (uint32_t i = 0; i < list.count; i++) {
+		struct vouch_word *override = &list.words[i];
+
+		if (override->condition != VOUCH_PRESENT ||
+		    override->kind != VOUCH_WORD_ASSERT_DOWN ||
+		    override->epoch + 1 != it->progress.history.epoch)
+			continue;
+		override->epoch++;
+		VOUCH_TRY(vouch__word_say(it->context, override,
+					  vouch__branch_soon(), it->error));
+	}
+	return VOUCH_OK;
+}
+
 enum vouch_error_code vouch__branch_authorize(struct vouch_branching *it)
 {
 	const struct vouch_config *config = it->config;
@@ -821,6 +845,7 @@ enum vouch_error_code vouch__branch_authorize(struct vouch_branching *it)
 				       .epoch = it->progress.history.epoch + 1,
 				       .uid = config->operator_uid };
 
+	VOUCH_TRY(assertions_renew(it));
 	if (config->authorization != VOUCH_AUTHORIZATION_OPERATOR)
 		return VOUCH_OK;
 	memcpy(override.cluster, config->name, VOUCH_NAME_SIZE);
