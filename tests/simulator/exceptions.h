@@ -101,6 +101,11 @@ int state_files_lack_proof(void);
 /* Takes the manual's next step while no node is provable. */
 void state_files_repair(void);
 
+/* --- surroundings/releases.c --- */
+
+/* The nodes whose grants need no majority. */
+extern unsigned storing_none;
+
 /* --- liveness.c --- */
 
 struct vouch_evidence;

@@ -41,7 +41,9 @@ static int has_grant(const struct vouch_evidence *evidence,
 	const struct vouch_grant *list = evidence->read_grant_count
 						 ? evidence->read_grants
 						 : evidence->grants;
-	int is_known = 0, is_disowned = 0, is_weaker = 0, has_later = 0;
+	/* Without rows, no route reads the contract of the candidate's epoch. */
+	int is_weaker = evidence->rows.condition != VOUCH_PRESENT;
+	int is_known = 0, is_disowned = 0, has_later = 0;
 
 	if (grant->outcome == VOUCH_GRANT_VOID ||
 	    grant->history.id != evidence->history.present.id ||

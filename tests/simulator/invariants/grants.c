@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The invariants of grants, of the journals that store them, and of promotions.
  */
+#include "exceptions.h"
 #include "invariants/truth.h"
 #include "records/authority/cluster_records.h"
 #include "schedule.h"
@@ -103,7 +104,11 @@ static struct version *version_take(const struct vouch_cluster_grant *grant)
 				.process = sim_self(),
 				.made_ms = sim_now() };
 	it->claim->newest = versions = it;
-	INVARIANT("grant", it->node == sim_here(),
+	/* An accepted loss records a grant that only the WAL has. */
+	it->was_promoted = it->node != sim_here();
+	INVARIANT("grant",
+		  it->node == sim_here() ||
+			  strcmp(self->action, "accept-loss") == 0,
 		  "%s has recorded a grant that %s has not made",
 		  NAME(sim_here()), grant->holder);
 	if (it->claim == it)
@@ -135,7 +140,8 @@ void outcome_check(const struct vouch_cluster_grant *grant)
 		wal ? pg_row_find(wal, PG_EPOCHS, claim->node) : NULL;
 
 	/* An adoption and a new history write their row without a promotion. */
-	claim->was_promoted |= row && row->epoch == grant->epoch;
+	claim->was_promoted |= (row && row->epoch == grant->epoch) ||
+			       pg_servers[claim->node].run.is_manual;
 	claim->was_voided |= grant->outcome == VOUCH_GRANT_VOID;
 	INVARIANT("outcome",
 		  grant->outcome != VOUCH_GRANT_VOID ||
@@ -335,11 +341,10 @@ static int has_majority(const struct version *it)
 		if (truths[node].lost_ms || truths[node].damaged_ms)
 			excused |= NODE(node);
 	}
-	return sim_is_standalone || it->claim->is_asserted ||
+	return sim_is_standalone || storing_none || it->claim->is_asserted ||
 	       __builtin_popcount(members) <= 2 ||
-	       2 * __builtin_popcount(members & it->stored_on) >
-		       __builtin_popcount(members) ||
-	       !(members & ~it->stored_on & ~excused);
+	       2 * __builtin_popcount(members & (it->stored_on | excused)) >
+		       __builtin_popcount(members);
 }
 
 /* Returns true if that primary has, or can get, enough synchronous standbys. */

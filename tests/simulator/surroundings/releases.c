@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A member stores no grant in time, and waits for no majority. Its grants are
- * like those that release 0.4.0 gives to a minority. */
+/* A member stores no grant in time, and waits for no majority. An epoch can then
+ * be reused, as after a grant without a majority. */
 #include "authority/receipts.h"
+#include "exceptions.h"
 #include "model.h"
 #include "pacemaker/daemons.h"
 #include "resource/machine/run.h"
 
-static unsigned storing_none;
+unsigned storing_none;
 
 SIM_REPLACE(void, agent_grant_watch_keep)(struct agent_run *run)
 {
