@@ -813,8 +813,9 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 	return seal_put(it);
 }
 
-/* A new history takes an epoch, but promotes no node. Without its assertions, the
- * promotion that follows would have no majority. They stay bound to their ring. */
+/* A new history takes an epoch, but promotes no node. Without its assertions,
+ * the promotion that follows would have no majority. They stay bound to their
+ * ring. */
 static enum vouch_error_code assertions_renew(struct vouch_branching *it)
 {
 	struct vouch_word_list list;

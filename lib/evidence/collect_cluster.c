@@ -327,7 +327,8 @@ void vouch__collect_down(struct vouch_collection *collection,
 		operations = &evidence->nodes[node].operations;
 		if (strstr(down.fix, "vouch rejoin") ||
 		    strcmp(down.why, VOUCH_DOWN_OTHER_HISTORY) == 0)
-			evidence->witnesses.nodes[node].needs_rejoin = VOUCH_YES;
+			evidence->witnesses.nodes[node].needs_rejoin =
+				VOUCH_YES;
 		if (is_said_to_run(operations)) {
 			operations->last = VOUCH_OP_MONITOR;
 			operations->last_result = VOUCH_RESULT_NOT_RUNNING;

@@ -71,9 +71,9 @@ static int ends_at_or_after(const struct vouch_node *node, uint32_t timeline,
 static int has_position(const struct vouch_node *node, uint32_t timeline,
 			uint64_t lsn)
 {
-	return has_stop_record(node)
-		       ? ends_at_or_after(node, timeline, lsn)
-		       : vouch__position_is_reached(&node->probe, timeline, lsn);
+	return has_stop_record(node) ? ends_at_or_after(node, timeline, lsn)
+				     : vouch__position_is_reached(
+					       &node->probe, timeline, lsn);
 }
 
 /* A record of another incarnation shows a rollback to before a re-clone if its
@@ -143,7 +143,8 @@ static int shows_rollback(const struct vouch_node *node)
 	const char *incarnation = incarnation_of(node);
 	const enum vouch_reason objection = record_objection(node);
 
-	if ((!has_stop_record(node) && node->probe.condition != VOUCH_PRESENT) ||
+	if ((!has_stop_record(node) &&
+	     node->probe.condition != VOUCH_PRESENT) ||
 	    incarnation[0] == '\0' || objection == VOUCH_R_NONE)
 		return 0;
 	return objection != VOUCH_R_INTERSECT_SET_BACK ||
@@ -170,7 +171,8 @@ static int keeps_former(const struct vouch_evidence *evidence, uint8_t node)
 	       (own->lsn == 0 && !VOUCH_IS_DAMAGED(*own)) ||
 	       vouch__is_admitted(evidence, node, of->probe.incarnation) ||
 	       (!VOUCH_IS_DAMAGED(of->noted) &&
-		is_not_after(seen->timeline, seen->lsn, own->timeline, own->lsn));
+		is_not_after(seen->timeline, seen->lsn, own->timeline,
+			     own->lsn));
 }
 
 /* A server that still reads its WAL reports less than it has. A candidate that
@@ -189,7 +191,8 @@ static int keeps_journal(const struct vouch_evidence *evidence, uint8_t node)
 			     evidence->resume.suspended == VOUCH_YES;
 
 	return evidence->witnesses.nodes[node].journal == VOUCH_YES &&
-	       keeps_former(evidence, node) && !(is_final && shows_rollback(of));
+	       keeps_former(evidence, node) &&
+	       !(is_final && shows_rollback(of));
 }
 
 /* A primary that was rolled back and started manually seals less WAL than it
@@ -269,8 +272,8 @@ static int is_accounted_for(const struct vouch_evidence *evidence, uint8_t node)
 			       of->stopped.end_lsn)));
 }
 
-/* A member with a server or a stop record must report its interruption. One with
- * neither may have been reinstalled, and then reports nothing. */
+/* A member with a server or a stop record must report its interruption. One
+ * with neither may have been reinstalled, and then reports nothing. */
 /*@
   requires \valid_read(evidence) && node < VOUCH_NODES_MAX;
   assigns \nothing;
@@ -323,14 +326,14 @@ static uint32_t last_promotion(const struct vouch_evidence *evidence)
   assigns \nothing;
   ensures \result != 0 ==> OthersOnline(evidence, node);
 */
-static int are_others_online(const struct vouch_evidence *evidence, uint8_t node)
+static int are_others_online(const struct vouch_evidence *evidence,
+			     uint8_t node)
 {
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;
 	  loop invariant \forall integer j; 0 <= j < i && j != node &&
-	    j < evidence->witnesses.count ==> evidence->nodes[j].online == VOUCH_YES;
-	  loop assigns i;
-	  loop variant evidence->node_count - i;
+	    j < evidence->witnesses.count ==> evidence->nodes[j].online ==
+	  VOUCH_YES; loop assigns i; loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (i != node && i < evidence->witnesses.count &&
@@ -341,9 +344,9 @@ static int are_others_online(const struct vouch_evidence *evidence, uint8_t node
 }
 
 /* A VM that is reverted to the moment of its claim finds no promotion, and
- * declares the grant void. Every journal then has that wrong outcome (regression
- * reverted-claimant-declares-void). If that node is offline, the standby with its
- * commits must not be offline too. */
+ * declares the grant void. Every journal then has that wrong outcome
+ * (regression reverted-claimant-declares-void). If that node is offline, the
+ * standby with its commits must not be offline too. */
 /*@
   requires \valid_read(evidence) && Form(evidence);
   assigns \nothing;
@@ -362,7 +365,8 @@ static int may_be_falsely_void(const struct vouch_evidence *evidence,
 	for (uint32_t i = 0; i < evidence->grant_count; i++) {
 		const struct vouch_grant *grant = &evidence->grants[i];
 
-		if (grant->outcome == VOUCH_GRANT_VOID && grant->epoch > epoch &&
+		if (grant->outcome == VOUCH_GRANT_VOID &&
+		    grant->epoch > epoch &&
 		    !is_uninterrupted(evidence, grant->holder) &&
 		    (evidence->nodes[grant->holder].online != VOUCH_NO ||
 		     !are_others_online(evidence, grant->holder)))
@@ -371,20 +375,22 @@ static int may_be_falsely_void(const struct vouch_evidence *evidence,
 	return 0;
 }
 
-/* Whether a rollback of one node could hide anything within the fault budget. */
+/* Whether a rollback of one node could hide anything within the fault budget.
+ */
 struct verification {
 	int of_wal, of_journal;
 };
 
-/* A commit is on k + 1 members, and the budget is k. So one copy is left if every
- * member responds. A restart of all nodes is the first exception to the budget.
- * Without a cluster manager, nothing shows an interruption. Evidence that states
- * no claim has no such facts, and leads to no grant. */
+/* A commit is on k + 1 members, and the budget is k. So one copy is left if
+ * every member responds. A restart of all nodes is the first exception to the
+ * budget. Without a cluster manager, nothing shows an interruption. Evidence
+ * that states no claim has no such facts, and leads to no grant. */
 /*@
   requires \valid_read(evidence) && Form(evidence);
   assigns \nothing;
   ensures \result.of_wal != 0 ==> AllAccounted(evidence) || Excepted(evidence);
-  ensures \result.of_journal != 0 ==> AllPublish(evidence) || Excepted(evidence);
+  ensures \result.of_journal != 0 ==> AllPublish(evidence) ||
+  Excepted(evidence);
 */
 static struct verification of_all(const struct vouch_evidence *evidence)
 {
@@ -395,12 +401,10 @@ static struct verification of_all(const struct vouch_evidence *evidence)
 	  loop invariant 0 <= i <= evidence->node_count;
 	  loop invariant all.of_wal != 0 ==>
 	    \forall integer j; 0 <= j < i ==> Accounted(evidence, j);
-	  loop invariant all.of_journal != 0 ==> \forall integer j; 0 <= j < i ==>
-	    Publishes(evidence, j);
-	  loop invariant is_restart != 0 ==>
-	    \forall integer j; 0 <= j < i ==> Interrupted(evidence, j);
-	  loop assigns i, all, is_restart;
-	  loop variant evidence->node_count - i;
+	  loop invariant all.of_journal != 0 ==> \forall integer j; 0 <= j < i
+	  ==> Publishes(evidence, j); loop invariant is_restart != 0 ==> \forall
+	  integer j; 0 <= j < i ==> Interrupted(evidence, j); loop assigns i,
+	  all, is_restart; loop variant evidence->node_count - i;
 	*/
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
 		if (all.of_wal && !is_accounted_for(evidence, i))
@@ -428,7 +432,8 @@ static struct verification of_all(const struct vouch_evidence *evidence)
 static struct verification of_node(const struct vouch_evidence *evidence,
 				   uint8_t node)
 {
-	const struct vouch_node_witness *seen = &evidence->witnesses.nodes[node];
+	const struct vouch_node_witness *seen =
+		&evidence->witnesses.nodes[node];
 	const uint32_t last = last_promotion(evidence);
 	struct verification it = { 0, 0 }, all;
 
@@ -438,8 +443,8 @@ static struct verification of_node(const struct vouch_evidence *evidence,
 		/* With k = 0, the budget is empty. */
 		if (grant->contract.k == 0)
 			return (struct verification){ 1, 1 };
-		/* The second exception: a primary whose node has kept running has
-		 * a successor only after a false fencing. */
+		/* The second exception: a primary whose node has kept running
+		 * has a successor only after a false fencing. */
 		it.of_journal = (is_uninterrupted(evidence, node) ||
 				 is_uninterrupted(evidence, grant->holder)) &&
 				!may_be_falsely_void(evidence, grant->epoch);
@@ -449,10 +454,10 @@ static struct verification of_node(const struct vouch_evidence *evidence,
 		it.of_journal = 1;
 	/* A reverted standby sees the primary before it has the lost commits
 	 * again (regression reverted-standby-sees-the-primary). */
-	it.of_wal =
-		is_uninterrupted(evidence, node) &&
-		((seen->primary_epoch == 0 && seen->primary_lsn == 0) ||
-		 candidate_has(evidence, seen->primary_epoch, seen->primary_lsn));
+	it.of_wal = is_uninterrupted(evidence, node) &&
+		    ((seen->primary_epoch == 0 && seen->primary_lsn == 0) ||
+		     candidate_has(evidence, seen->primary_epoch,
+				   seen->primary_lsn));
 	if (it.of_wal && it.of_journal)
 		return it;
 	all = of_all(evidence);
@@ -478,7 +483,8 @@ struct vouch_integrity vouch__node_judge(const struct vouch_evidence *evidence,
 		result.why = VOUCH_R_UNVERIFIED;
 	}
 	if (keeps_journal(evidence, node))
-		result.journal = verified.of_journal ? VOUCH_YES : VOUCH_UNKNOWN;
+		result.journal =
+			verified.of_journal ? VOUCH_YES : VOUCH_UNKNOWN;
 	else if (evidence->witnesses.nodes[node].journal == VOUCH_UNKNOWN)
 		result.journal = VOUCH_UNKNOWN;
 	return result;

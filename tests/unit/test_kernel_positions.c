@@ -31,9 +31,9 @@ static const struct vouch_probe probe = { .condition = VOUCH_PRESENT,
 /* Returns true if the kernel takes the journal of this witness for lost. */
 static int loses_journal(const struct vouch_node *node)
 {
-	static struct vouch_evidence it = {
-		.node_count = 1, .witnesses.nodes[0].journal = VOUCH_YES
-	};
+	static struct vouch_evidence it = { .node_count = 1,
+					    .witnesses.nodes[0].journal =
+						    VOUCH_YES };
 
 	it.nodes[0] = *node;
 	it.nodes[0].probe.log_exhausted = VOUCH_YES;
@@ -108,8 +108,7 @@ static void a_rollback_needs_a_record_of_that_incarnation(void **state)
 	node.probe = probe;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		node.noted = *rows[i].record;
-		assert_int_equal(loses_journal(&node),
-				 rows[i].expected);
+		assert_int_equal(loses_journal(&node), rows[i].expected);
 	}
 	node.noted = damaged;
 	node.probe.incarnation[0] = '\0';
@@ -131,8 +130,7 @@ static void a_new_incarnation_does_not_hide_an_older_journal(void **state)
 	assert_false(forgets_former(&it, seen, own));
 	assert_false(forgets_former(&it, &absent, seen));
 	assert_true(forgets_former(&it, &damaged, seen));
-	assert_false(
-		forgets_former(&it, NOTED("a", 0, 0), seen));
+	assert_false(forgets_former(&it, NOTED("a", 0, 0), seen));
 	it.nodes[0].noted = *seen;
 	assert_false(forgets_former(&it, seen, own));
 	it.nodes[0].noted = damaged;

@@ -240,8 +240,9 @@ static void testimony_show(const struct world *world, uint8_t self,
 	}
 	/* No disk is reverted here, so a stop record need not be imitated. */
 	EACH_NODE (n)
-		evidence.witnesses.nodes[n].needs_rejoin = answer(
-			world->nodes[n].is_up && world->nodes[n].server == DOWN);
+		evidence.witnesses.nodes[n].needs_rejoin =
+			answer(world->nodes[n].is_up &&
+			       world->nodes[n].server == DOWN);
 	if (members < NODES && generation < cib_doubted(world))
 		evidence.before.condition = VOUCH_CONTRADICTORY;
 }

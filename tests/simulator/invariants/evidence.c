@@ -41,7 +41,8 @@ static int has_grant(const struct vouch_evidence *evidence,
 	const struct vouch_grant *list = evidence->read_grant_count
 						 ? evidence->read_grants
 						 : evidence->grants;
-	/* Without rows, no route reads the contract of the candidate's epoch. */
+	/* Without rows, no route reads the contract of the candidate's epoch.
+	 */
 	int is_weaker = evidence->rows.condition != VOUCH_PRESENT;
 	int is_known = 0, is_disowned = 0, has_later = 0;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A member stores no grant in time, and waits for no majority. An epoch can then
- * be reused, as after a grant without a majority. */
+/* A member stores no grant in time, and waits for no majority. An epoch can
+ * then be reused, as after a grant without a majority. */
 #include "authority/receipts.h"
 #include "exceptions.h"
 #include "model.h"
