@@ -404,7 +404,7 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
     "intact-no-witness": ("keeps_journal", "a reinstalled member's journal counts", [
         ("intact.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")]),
     "intact-former-incarnations": ("keeps_journal", "a new incarnation hides a rollback", [
-        ("intact.c", "keeps_former(evidence, node) && ", "")]),
+        ("intact.c", "keeps_former(evidence, node) &&", "")]),
     "intact-rolled-back-journal": ("keeps_journal", "a visible rollback keeps its journal", [
         ("intact.c", "!(is_final && shows_rollback(of))", "(is_final || 1)")]),
     "intact-seal-record": ("vouch__seal_is_contradicted", "no record contradicts a seal", [
