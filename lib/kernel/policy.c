@@ -133,7 +133,6 @@ static int is_witness(const struct vouch_evidence *evidence, uint8_t node)
 	const struct vouch_node_witness *own = &evidence->witnesses.nodes[node];
 
 	return evidence->witnesses.condition == VOUCH_PRESENT &&
-	       node < evidence->node_count &&
 	       vouch__journal_is_intact(evidence, node) &&
 	       own->uninterrupted == VOUCH_YES &&
 	       own->generation >= evidence->witnesses.doubted;

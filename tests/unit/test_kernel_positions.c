@@ -5,7 +5,9 @@
 #include "kernel/contracts/positions.h"
 #include "kernel/intact.h"
 #include "kernel/proof/proof_interruption.h"
+#include "kernel/proof/proof_members.h"
 #include "kernel/proof/proof_publications.h"
+#include "kernel/proof/proof_witness.h"
 
 #define NOTED(name, at, position)                                              \
 	(&(struct vouch_noted){ .condition = VOUCH_PRESENT,                    \
@@ -270,6 +272,88 @@ static void half_of_the_members_rule_out_a_successor(void **state)
 	assert_false(vouch__may_have_successor(2, 1, 0, VOUCH_NO));
 }
 
+static void another_incarnation_objects_only_if_it_was_ahead(void **state)
+{
+	struct vouch_noted other = { .condition = VOUCH_PRESENT,
+				     .incarnation = "a",
+				     .timeline = 3,
+				     .lsn = 10 };
+
+	(void)state;
+	assert_int_equal(vouch__objection(&other, &probe),
+			 VOUCH_OBJECTION_LOST_WAL);
+	other.timeline = 2;
+	assert_int_equal(vouch__objection(&other, &probe),
+			 VOUCH_OBJECTION_EARLIER_INCARNATION);
+	other.lsn = 200;
+	assert_int_equal(vouch__objection(&other, &probe),
+			 VOUCH_OBJECTION_LOST_WAL);
+	other.timeline = 1;
+	assert_int_equal(vouch__objection(&other, &probe),
+			 VOUCH_OBJECTION_EARLIER_INCARNATION);
+	other.before[0] = 'b';
+	assert_int_equal(vouch__objection(&other, &probe),
+			 VOUCH_OBJECTION_LOST_WAL);
+}
+
+static void a_grant_concerns_its_holder_and_its_standbys(void **state)
+{
+	struct vouch_evidence *it = evidence_new();
+
+	(void)state;
+	it->grant_count = 1;
+	it->grants[0] =
+		(struct vouch_grant){ .epoch = 2,
+				      .outcome = VOUCH_GRANT_DONE,
+				      .contract = { .member_count = 1,
+						    .members = { 1 } } };
+	assert_true(vouch__takes_part(it, 0, 0));
+	assert_true(vouch__takes_part(it, 0, 1));
+	assert_false(vouch__takes_part(it, 0, 2));
+	assert_false(vouch__is_disowned(it, 0));
+	it->grants[0].outcome = VOUCH_GRANT_DISOWNED;
+	assert_true(vouch__is_disowned(it, 0));
+	free(it);
+}
+
+static int is_witnessed(const struct vouch_evidence *evidence)
+{
+	struct vouch_verdict verdict = { 0 };
+
+	return vouch__witness_rules(evidence, &verdict);
+}
+
+static void an_operator_gives_up_the_unknown_grants(void **state)
+{
+	struct vouch_evidence *it = evidence_of(
+		case_find("witness-uninterrupted-beside-a-reinstalled-voter"));
+
+	(void)state;
+	assert_false(is_witnessed(it));
+	it->claim.kind = VOUCH_KIND_ACCEPTED_LOSS;
+	assert_true(is_witnessed(it));
+	assert_true(vouch__journal_is_intact(it, 0));
+	it->claim.kind = VOUCH_KIND_RESTORE;
+	assert_true(is_witnessed(it));
+	assert_true(vouch__journal_is_intact(it, 0));
+	free(it);
+}
+
+static void an_unknown_list_needs_an_uninterrupted_witness(void **state)
+{
+	struct vouch_evidence *it = evidence_of(case_find(
+		"witness-uninterrupted-standby-of-an-asynchronous-primary"));
+
+	(void)state;
+	for (uint32_t i = 0; i < it->node_count; i++)
+		it->witnesses.nodes[i].removed = VOUCH_YES;
+	assert_true(is_witnessed(it));
+	for (uint32_t i = 0; i < it->node_count; i++)
+		it->witnesses.nodes[i].uninterrupted = VOUCH_NO;
+	assert_false(is_witnessed(it));
+	free(it);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -284,7 +368,13 @@ int main(void)
 		cmocka_unit_test(a_rollback_needs_a_record_of_that_incarnation),
 		cmocka_unit_test(
 			a_new_incarnation_does_not_hide_an_older_journal),
+		cmocka_unit_test(
+			another_incarnation_objects_only_if_it_was_ahead),
+		cmocka_unit_test(a_grant_concerns_its_holder_and_its_standbys),
+		cmocka_unit_test(an_operator_gives_up_the_unknown_grants),
+		cmocka_unit_test(
+			an_unknown_list_needs_an_uninterrupted_witness),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, cases_load, cases_free);
 }

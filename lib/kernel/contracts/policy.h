@@ -57,7 +57,7 @@ cannot_miss(const struct vouch_evidence *evidence, uint8_t peer);
 
 /*@
   requires \valid_read(evidence) && Form(evidence);
-  requires node < VOUCH_NODES_MAX;
+  requires node < evidence->node_count;
   assigns \nothing;
   ensures \result != 0 ==> StaysWitness(evidence, node);
 */
@@ -66,7 +66,7 @@ is_witness(const struct vouch_evidence *evidence, uint8_t node);
 
 /*@
   requires \valid_read(evidence) && Form(evidence);
-  requires writer < VOUCH_NODES_MAX;
+  requires writer < evidence->node_count;
   assigns \nothing;
   ensures \result.holds != 0 ==> MayLower(evidence, writer);
 */
@@ -130,7 +130,7 @@ static struct vouch_judgement
 discardable(const struct vouch_evidence *evidence, uint8_t writer);
 
 /*@
-  requires writer < VOUCH_NODES_MAX;
+  requires writer < evidence->node_count;
   RULES_OF(evidence, verdict);
   ensures \result != 0 ==> StepProven(evidence, writer);
 */
