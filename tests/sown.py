@@ -105,13 +105,6 @@ JUDGED: dict[str, list[Change]] = {
         ("coverage.c", "\t\treturn VOUCH_R_HOLDER_AMNESIA;", "\t\t;")],
     "same holder with too few witnesses": [
         ("coverage.c", "\treturn VOUCH_R_HOLDER_FEW;", "\treturn VOUCH_R_SAME_HOLDER;")],
-    "last primary goes on in any ring": [
-        ("latest.c", "\t       own->ended_ring == evidence->after.ring_seq &&\n", "")],
-    "last primary beside a member without Pacemaker": [
-        ("latest.c", "\t       own->ended_leader == evidence->after.ring_leader &&\n\t       is_whole(evidence);",
-         "\t       ((void)is_whole, own->ended_leader == evidence->after.ring_leader);")],
-    "last primary among members without Pacemaker": [
-        ("latest.c", "\t       evidence->nodes[node].online == VOUCH_YES &&\n", "")],
     "FALSE VETO: foreign tail not cut off": [
         ("lineage.c", "lesser(end, x->history[i].end_lsn),", "end,")],
     "note about a member ignored": [
@@ -172,11 +165,7 @@ JUDGED: dict[str, list[Change]] = {
         ("disowned.c", "if (!scratch->sealed_log)", ""),
         ("disowned.c", "!is_enforced(&evidence->grants[i]) &&\n\t\t    !vouch__grant_is_candidates(scratch, &evidence->grants[i]))",
          "!is_enforced(&evidence->grants[i]))")],
-    "FALSE VETO: last primary that crashed alone": [
-        ("latest.c", "(is_ring_of_end(evidence, epoch) ||", "((void)is_ring_of_end,")],
-    "FALSE VETO: last primary among nodes without servers": [
-        ("latest.c", "|| is_a_majority(evidence))", "|| ((void)is_a_majority, 0))")],
-    "FALSE VETO: last primary among all nodes": [("latest.c", "return count == evidence->node_count ||", "return")],
+    "FALSE VETO: last primary that crashed alone": [("coverage.c", "if (vouch__needs_witnesses(evidence))", "if (0)")],
     "FALSE VETO: a pair needs both members": [("pair.c", "vouch__saw_every_claim(evidence, i) &&", "0 &&")],
     "FALSE VETO: cold start needs every member": [("witness.c", "return 2 * missing < count ||", "return")],
     "majority instead of intersection": [("intersection.c", SUM, "result.counted * 2 > result.members", 2)],
@@ -189,7 +178,6 @@ JUDGED: dict[str, list[Change]] = {
     "a majority with a replaced CIB": [("witness.c", " &&\n\t\tvouch__cib_is_intact(evidence, node))", ")")],
     "an uninterrupted witness of a replaced CIB": [("members.c", "       vouch__cib_is_intact(evidence, node) &&", "")],
     "testimony from before the node's own promotion": [("members.c", "vouch__cib_is_intact(evidence, node) ||", "1 ||")],
-    "last primary among half of the nodes": [("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")],
     "half of the members claim": [("witness.c", "2 * unable < count", "2 * unable <= count")],
     "quorum ignored": [
         ("view.c", "evidence->before.quorate == VOUCH_YES &&\n\t\t\t evidence->after.quorate == VOUCH_YES,", "1,")],
@@ -226,11 +214,6 @@ VARIED: dict[str, list[Change]] = {
     "unclean bystander accepted": [
         ("others.c", "if (node->unclean != VOUCH_NO)\n\t\treturn VOUCH_R_OTHER_UNCLEAN;",
          "if (node->unclean != VOUCH_NO)\n\t\treturn VOUCH_R_OTHER_CLEAN;")],
-    "last primary's ring of an earlier epoch": [("latest.c", "return own->ended_epoch == epoch &&", "return")],
-    "last primary among those who may decide by few": [("latest.c", "(view->by_majority == VOUCH_YES &&", "(")],
-    "last primary among more than half of the members alone": [
-        ("latest.c", "count > view->voters / 2)", "count > evidence->node_count / 2)")],
-    "last primary whose grant is not on record": [("latest.c", "is_on_record(evidence, epoch) &&", "((void)is_on_record, 1) &&")],
     "own timeline of nobody's": [
         ("lineage.c", "candidate->timeline == candidate->epoch_timeline)\n\t\treturn 1;", "1)\n\t\treturn 1;")],
     "note about the holder of an open grant ignored": [
@@ -425,12 +408,6 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
         ("resume.c", " ||\n\t\t    !vouch__journal_is_intact(evidence, i))", ")")]),
     "intact-policy-witness": ("is_witness", "a policy relies on any journal", [
         ("policy.c", "vouch__journal_is_intact(evidence, node) &&", "")]),
-    "last-primary-in-any-ring": ("is_ring_of_end", "the last primary's ring may have changed since its end", [
-        ("latest.c", "\t       own->ended_ring == evidence->after.ring_seq &&\n", "")]),
-    "last-primary-beside-another-leader": ("is_ring_of_end", "the last primary's ring may be another one of that number", [
-        ("latest.c", "\t       own->ended_leader == evidence->after.ring_leader &&\n", "")]),
-    "last-primary-among-half": ("is_a_majority", "half of the nodes are taken for a majority", [
-        ("latest.c", "count > view->voters / 2)", "count >= view->voters / 2)")]),
     "lineage-not-asked": ("covered", "the rules of lineage are not called", [
         ("decide.c",
          "\tlineage_rules(scratch);\n",

@@ -15,7 +15,7 @@
 
 /*
  * Adoption: an operator confirms that the running primary is the right one
- * (P6-A3). It begins a history with epoch 1, by rules 730 to 736. An adoption
+ * (P6-A3). It begins a history with epoch 1, by rules 730 to 734. An adoption
  * that was interrupted is completed by the next one.
  */
 

@@ -71,7 +71,7 @@ void vouch__majority_facts_note(const struct vouch_evidence *evidence,
 		if (vouch__journal_is_intact(evidence, i))
 			it->is_intact = VOUCH_YES;
 		if (vouch__is_operators_claim(evidence))
-			it->is_new = VOUCH_YES;
+			it->only_stores = VOUCH_YES;
 		if (vouch__is_asserted(evidence, i, newest))
 			it->asserted = VOUCH_YES;
 		if (evidence->nodes[i].online == VOUCH_YES)
@@ -116,7 +116,7 @@ durability_of(const struct vouch_config *config,
 	all->count = config->member_count;
 	for (uint32_t i = 0; i < all->count; i++)
 		if (listed != 0 && !(listed >> i & 1))
-			all->members[i].is_new = VOUCH_YES;
+			all->members[i].only_stores = VOUCH_YES;
 	return is_durable_in(config, all, lists->members) &&
 			       is_durable_in(config, all, lists->former)
 		       ? vouch__durability_judge(all)

@@ -155,9 +155,8 @@ static int ends_with_stop(const struct vouch_branching *it,
 enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 					    enum vouch_branch_stage stage)
 {
-	const int first = stage == VOUCH_BESIDE_PRIMARY
-				  ? VOUCH_RULE_BRANCH_CLEAN
-				  : VOUCH_RULE_FORM;
+	const int first = stage == VOUCH_BESIDE_PRIMARY ? VOUCH_RULE_INFORMED
+							: VOUCH_RULE_FORM;
 	const int pending = stage == VOUCH_BEFORE_CONVERSION
 				    ? VOUCH_RULE_BRANCH_LINEAGE
 				    : VOUCH_RULE_BRANCH_STOPPED;
@@ -225,7 +224,7 @@ static int may_lack_commits(const struct vouch_verdict *verdict)
 	       unproven(verdict, VOUCH_RULE_COVERAGE,
 			VOUCH_RULE_NONE_DISOWNED) ||
 	       unproven(verdict, VOUCH_RULE_SUSPENDED, VOUCH_RULE_RAISE_KEPT) ||
-	       unproven(verdict, VOUCH_RULE_READY + 1, VOUCH_RULE_BRANCH_CLEAN);
+	       unproven(verdict, VOUCH_RULE_READY + 1, VOUCH_RULE_HISTORY_WAL);
 }
 
 enum vouch_error_code vouch__branch_need_check(struct vouch_branching *it)

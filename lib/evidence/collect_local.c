@@ -35,6 +35,8 @@ vouch__collect_journal(struct vouch_collection *collection)
 	own->ended_epoch = ended.epoch;
 	own->ended_leader = ended.ring_leader;
 	own->ended_ring = ended.ring_seq;
+	if (ended.ring_seq != 0 && ended.epoch == 0)
+		collection->evidence->witnesses.ended_by_operator = VOUCH_YES;
 	code = vouch__mark_read(collection->config, &mark, collection->error);
 	if (code == VOUCH_OK) {
 		own->condition = VOUCH_PRESENT;

@@ -239,6 +239,7 @@ static VOUCH_TABLE(witness, vouch_node_witness,
 static VOUCH_TABLE(witnesses, vouch_witness_facts,
 	ENUM(vouch_witness_facts, condition, condition),
 	U64(vouch_witness_facts, doubted),
+	ENUM(vouch_witness_facts, ended_by_operator, answer),
 	U64(vouch_witness_facts, sealed_epoch),
 	ARR(vouch_witness_facts, nodes, count, witness),
 );

@@ -58,7 +58,7 @@ static int may_lack_grants(const struct vouch_verdict *verdict)
 		     finding->rule == VOUCH_RULE_SUSPENDED ||
 		     finding->rule == VOUCH_RULE_RAISE_KEPT ||
 		     (finding->rule > VOUCH_RULE_READY &&
-		      finding->rule < VOUCH_RULE_BRANCH_CLEAN)))
+		      finding->rule < VOUCH_RULE_BRANCH_STANDBY)))
 			return 1;
 	return 0;
 }

@@ -529,7 +529,7 @@ static uint32_t witnesses(const struct vouch_evidence *evidence, uint64_t epoch)
 
 /* Why the candidate is not the last holder with its whole log; when it is, what shows
  * that nobody came after it: VOUCH_R_SAME_HOLDER the servers that answer,
- * VOUCH_R_HOLDER_ON_RECORD the cluster's configuration. */
+ * VOUCH_R_HOLDER_ON_RECORD the journals that rule 700 requires. */
 static enum vouch_reason holder_reason(const struct vouch_scratch *scratch)
 {
 	const struct vouch_evidence *evidence = scratch->evidence;
@@ -555,7 +555,7 @@ static enum vouch_reason holder_reason(const struct vouch_scratch *scratch)
 	if (witnesses(evidence, vouch__held(scratch, 0)->epoch) >
 	    evidence->node_count / 2)
 		return VOUCH_R_SAME_HOLDER;
-	if (vouch__is_latest_on_record(evidence, vouch__held(scratch, 0)->epoch))
+	if (vouch__needs_witnesses(evidence))
 		return VOUCH_R_HOLDER_ON_RECORD;
 	return VOUCH_R_HOLDER_FEW;
 }

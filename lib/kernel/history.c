@@ -244,20 +244,23 @@ static struct vouch_judgement first(const struct vouch_evidence *evidence)
 	return vouch__holds(VOUCH_R_ADOPTION_FIRST, VOUCH_NO_NODE, 0, 0);
 }
 
-/* Rule 736. Fencing may be configured later, so the view rules do not apply. */
+/* Rule 220. Fencing may be configured later, so no other view rule applies. */
 static struct vouch_judgement quorate(const struct vouch_evidence *evidence)
 {
-	const uint8_t self = evidence->request.candidate;
-
-	if (evidence->manager != VOUCH_MANAGER_NONE &&
-	    evidence->after.quorate != VOUCH_YES)
-		return vouch__fails(VOUCH_R_ADOPTION_NO_QUORUM, self, 0, 0);
-	return vouch__holds(VOUCH_R_ADOPTION_QUORATE, self, 0, 0);
+	if (evidence->manager == VOUCH_MANAGER_NONE)
+		return vouch__holds(VOUCH_R_NO_MANAGER, VOUCH_NO_NODE, 0, 0);
+	return evidence->after.quorate == VOUCH_YES
+		       ? vouch__holds(VOUCH_R_QUORATE, VOUCH_NO_NODE, 0, 0)
+		       : vouch__fails(VOUCH_R_NOT_QUORATE,
+				      evidence->request.candidate, 0, 0);
 }
 
 int vouch__history_rules(const struct vouch_evidence *evidence,
 			 struct vouch_verdict *verdict)
 {
+	if (evidence->claim.kind == VOUCH_KIND_ADOPTION &&
+	    !vouch__rule_apply(verdict, VOUCH_RULE_QUORATE, quorate(evidence)))
+		return 0;
 	if (!vouch__rule_apply(verdict, VOUCH_RULE_HISTORY_FORM,
 			       form(evidence)))
 		return 0;
@@ -267,9 +270,7 @@ int vouch__history_rules(const struct vouch_evidence *evidence,
 		       vouch__rule_apply(verdict, VOUCH_RULE_ADOPTION_ALONE,
 					 alone(evidence)) &&
 		       vouch__rule_apply(verdict, VOUCH_RULE_ADOPTION_FIRST,
-					 first(evidence)) &&
-		       vouch__rule_apply(verdict, VOUCH_RULE_ADOPTION_QUORATE,
-					 quorate(evidence));
+					 first(evidence));
 	return vouch__rule_apply(verdict, VOUCH_RULE_HISTORY_KNOWN,
 				 known(evidence)) &&
 	       vouch__rule_apply(verdict, VOUCH_RULE_HISTORY_VOID,

@@ -92,7 +92,7 @@ static int is_on_majority(const struct vouch_storage *storage,
 
 		if ((it->journal == VOUCH_JOURNAL_CONFIRMS &&
 		     it->is_intact == VOUCH_YES) ||
-		    (it->is_new == VOUCH_YES && has_answered(it)) ||
+		    (it->only_stores == VOUCH_YES && has_answered(it)) ||
 		    (with_asserted && it->asserted == VOUCH_YES))
 			count++;
 	}

@@ -4,6 +4,7 @@
  * been the last primary, and which can show that no later grant exists (P6-S1).
  */
 #include "kernel/contracts/members.h"
+#include "kernel/proof/proof_interruption.h"
 
 int vouch__is_superseded(const struct vouch_evidence *evidence, uint64_t epoch)
 {
@@ -207,4 +208,13 @@ int vouch__saw_every_claim(const struct vouch_evidence *evidence, uint8_t node)
 	       vouch__cib_is_intact(evidence, node) &&
 	       (evidence->fencing.timer != VOUCH_UNKNOWN ||
 		vouch__has_ended_in_ring(evidence));
+}
+
+/* A majority has stored the grant of each successor. */
+int vouch__may_have_successor(uint8_t members, uint8_t published,
+			      uint8_t witnesses,
+			      enum vouch_answer uninterrupted)
+{
+	return members > 2 && uninterrupted != VOUCH_YES &&
+	       published < members && 2 * witnesses < members;
 }

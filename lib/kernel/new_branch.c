@@ -14,22 +14,6 @@ static struct vouch_judgement outdone(enum vouch_reason reason, uint8_t self,
 	return (struct vouch_judgement){ 0, reason, self, other, a, b };
 }
 
-/* Rule 740. Pacemaker would not stop the servers. */
-static struct vouch_judgement clean(const struct vouch_evidence *evidence)
-{
-	/*@
-	  loop invariant 0 <= i <= evidence->node_count;
-	  loop invariant \forall integer j; 0 <= j < i ==>
-	    evidence->nodes[j].unclean != VOUCH_YES;
-	  loop assigns i;
-	  loop variant evidence->node_count - i;
-	*/
-	for (uint8_t i = 0; i < evidence->node_count; i++)
-		if (evidence->nodes[i].unclean == VOUCH_YES)
-			return vouch__fails(VOUCH_R_BRANCH_UNCLEAN, i, 0, 0);
-	return vouch__holds(VOUCH_R_BRANCH_CLEAN, VOUCH_NO_NODE, 0, 0);
-}
-
 /* Rule 742: what would veto the promotion that follows. A delayed or paused
  * standby passes, because the new branch begins after all of its WAL. */
 static struct vouch_judgement standby(const struct vouch_evidence *evidence)
@@ -548,7 +532,6 @@ int vouch__new_branch_rules(const struct vouch_evidence *evidence,
 		return 1;
 
 	/* All are judged before the first finding is written. */
-	const struct vouch_judgement r740 = clean(evidence);
 	const struct vouch_judgement r742 = standby(evidence);
 	const struct vouch_judgement r744 = furthest(evidence);
 	const struct vouch_judgement r745 = upgraded(evidence);
@@ -559,9 +542,8 @@ int vouch__new_branch_rules(const struct vouch_evidence *evidence,
 	const struct vouch_judgement r754 = converted(evidence);
 	const struct vouch_judgement r756 = confirmed(evidence);
 	const struct vouch_judgement r758 = before(evidence);
-	int held = apply(1, 1, verdict, VOUCH_RULE_BRANCH_CLEAN, r740);
+	int held = apply(1, is_loss, verdict, VOUCH_RULE_BRANCH_STANDBY, r742);
 
-	held = apply(held, is_loss, verdict, VOUCH_RULE_BRANCH_STANDBY, r742);
 	held = apply(held, is_loss, verdict, VOUCH_RULE_BRANCH_FURTHEST, r744);
 	held = apply(held, is_back, verdict, VOUCH_RULE_BRANCH_UPGRADED, r745);
 	held = apply(held, is_back, verdict, VOUCH_RULE_BRANCH_KEPT, r746);

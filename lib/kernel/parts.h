@@ -262,13 +262,13 @@ struct vouch_intersection
 vouch__intersect_others(const struct vouch_scratch *scratch, uint8_t node,
 			uint32_t k);
 
-/* Would the cluster's configuration have each later claim, and has this epoch's? */
+/* Returns true if rule 700 applies to this promotion. */
 /*@
-  requires \valid_read(evidence) && Bounds(evidence);
+  requires \valid_read(evidence);
   assigns \nothing;
-  ensures \result != 0 ==> LatestOnRecord(evidence, epoch);
+  ensures \result != 0 ==> Managed(evidence);
 */
-int vouch__is_latest_on_record(const struct vouch_evidence *evidence, uint64_t epoch);
+int vouch__needs_witnesses(const struct vouch_evidence *evidence);
 
 /* Does node i answer, and still have all that it ever acknowledged? */
 /*@

@@ -47,7 +47,6 @@ ROW(ADOPTION_NO_PRIMARY, STAY, 0, "The server on @n is not running as a primary.
 ROW(ADOPTION_RIVAL, STAY, 0, "@n is also running as a primary.", "@n is also a primary")
 ROW(ADOPTION_REPEATED, STAY, 0, "This database is already adopted.", "the database is already adopted")
 ROW(ADOPTION_LEFT_OVER, STAY, 0, "The CIB has records from another setup of vouch.", "the CIB is from another setup")
-ROW(ADOPTION_NO_QUORUM, STAY, 0, "@n is not known to have quorum.", "@n may lack quorum")
 
 /* --- the cluster --- */
 ROW(VIEW_MISSING, STAY, 0, "Corosync or Pacemaker did not respond on @c.", "Pacemaker or Corosync did not respond")

@@ -1220,91 +1220,9 @@ def away(d, n=2):
         d[v]["members"].remove(n + 1)
 
 
-@case("last-primary-crashed-alone", "permit", crashed_alone)
+@case("last-primary-crashed-alone", "veto 540", crashed_alone)
 def _(d):
-    """Fault 42: whoever had been promoted since would be in this ring, or n1 would have been fenced."""
-
-
-@case("last-primary-crashed-in-another-ring", "veto 540", crashed_alone)
-def _(d):
-    """n2 may have been promoted in between, and be off with what it acknowledged."""
-    d["own"]["ended_ring"] = 8
-
-
-@case("last-primary-crashed-beside-another-leader", "veto 540", crashed_alone)
-def _(d):
-    d["own"]["ended_leader"] = 1
-
-
-@case("last-primary-crashed-in-an-earlier-epoch", "veto 540", crashed_alone)
-def _(d):
-    d["own"]["ended_epoch"] = 7
-
-
-@case("last-primary-crashed-under-an-earlier-release", "veto 540", crashed_alone)
-def _(d):
-    """That agent noted no ring: a fact that is missing proves nothing (P6-F1)."""
-    for key in ("ended_epoch", "ended_leader", "ended_ring"):
-        del d["own"][key]
-
-
-@case("last-primary-crashed-and-no-grant-on-record", "veto 540", crashed_alone)
-def _(d):
-    """A configuration that lacks this grant may lack a later one."""
-    d["grants"] = [g for g in d["grants"] if g["source"] != "cluster"]
-
-
-@case("last-primary-crashed-beside-a-member-without-pacemaker", "veto 540", crashed_alone)
-def _(d):
-    """n2 is in the ring, but what its configuration has was not joined with this one."""
-    for v in ("before", "after"):
-        d[v]["members"] = [1, 2]
-
-
-@case("last-primary-and-servers-that-do-not-start", "permit", all_crashed)
-def _(d):
-    """Fault 43: every node is here, and with it the configuration of whoever may have been promoted."""
-
-
-@case("last-primary-and-two-of-three-nodes", "permit", all_crashed)
-def _(d):
-    """Fault 43: no partition had quorum without n1 or n2."""
-    away(d)
-
-
-@case("last-primary-and-one-of-three-nodes", "veto 540", all_crashed)
-def _(d):
-    """Quorum was lowered by hand: the other two may have gone on without n1."""
-    away(d)
-    away(d, 1)
-
-
-@case("last-primary-and-a-quorum-device", "veto 540", all_crashed)
-def _(d):
-    """n3 alone may have had quorum, by a device or by more votes."""
-    away(d)
-    for v in ("before", "after"):
-        d[v]["by_majority"] = "no"
-
-
-@case("last-primary-and-a-quorum-device-that-all-see", "permit", all_crashed)
-def _(d):
-    for v in ("before", "after"):
-        d[v]["by_majority"] = "no"
-
-
-@case("last-primary-and-more-nodes-than-members", "veto 540", all_crashed)
-def _(d):
-    """Of five nodes that vote, three have this database: two are no majority."""
-    away(d)
-    for v in ("before", "after"):
-        d[v]["voters"] = 5
-
-
-@case("last-primary-and-nobody-says-what-quorum-takes", "veto 540", all_crashed)
-def _(d):
-    for v in ("before", "after"):
-        del d[v]["by_majority"]
+    """Rule 700 does not apply to evidence that states no claim, so the servers must rule out a later epoch."""
 
 
 # --- visibility --------------------------------------------------------------

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Golden cases for single conditions: each is there because the kernel could lose
 one of them, and no other case would have noticed (tests/mutants)."""
-from cases import (LSN, LSN_AHEAD, LSN_OLD, all_crashed, alone, alone_sealed, away, case, contract, crashed_alone,
+from cases import (LSN, LSN_AHEAD, LSN_OLD, all_crashed, alone, alone_sealed, case, contract,
                    cut_short, entry, fenced, grant, joined, node, paused, probe, same_holder, sealed, set_k, silent_third,
                    third_timeline)
 
@@ -1123,55 +1123,6 @@ def _(d):
 def _(d):
     """Pacemaker has them online, and neither view shows them: they share no configuration."""
     members(d, 1)
-
-
-@case("last-primary-and-fewer-nodes-than-members", "veto 540", all_crashed)
-def _(d):
-    """Two of three members are here, and corosync.conf has two nodes: nobody knows what quorum takes."""
-    away(d)
-    for v in ("before", "after"):
-        d[v]["voters"] = 2
-
-
-@case("last-primary-crashed-behind-a-member-without-pacemaker", "veto 540", crashed_alone)
-def _(d):
-    """The same as beside one, and that one is listed first."""
-    d["nodes"].reverse()
-    members(d, 1, 2)
-
-
-@case("last-primary-crashed-beside-a-node-without-a-number", "veto 540", crashed_alone)
-def _(d):
-    """Nobody can say whether it is in the ring."""
-    del d["nodes"][1]["cluster_id"]
-
-
-@case("last-primary-crashed-and-no-ring-is-known", "veto 540", crashed_alone)
-def _(d):
-    """Two facts that are missing are not the same ring."""
-    for v in ("before", "after"):
-        del d[v]["ring_seq"]
-    del d["own"]["ended_ring"]
-
-
-@case("last-primary-crashed-in-the-first-ring", "permit", crashed_alone)
-def _(d):
-    for v in ("before", "after"):
-        d[v]["ring_seq"] = 1
-    d["own"]["ended_ring"] = 1
-
-
-@case("last-primary-crashed-and-its-journal-is-read-first", "permit", crashed_alone)
-def _(d):
-    d["grants"].insert(0, dict(d["grants"][0], source="journal"))
-
-
-@case("last-primary-crashed-and-another-grant-on-record", "veto 540", crashed_alone)
-def _(d):
-    """The configuration has a grant that came to nothing, and not the last primary's own."""
-    for g in d["grants"]:
-        g["source"] = "journal"
-    d["grants"].append(grant(2, "n2", "cluster", "void", 0, ("n1",), "i2"))
 
 
 @case("last-primary-without-a-cluster-manager", "veto 370", all_crashed)

@@ -112,7 +112,7 @@ def _(d):
     d["fencing"]["entries"] = []
 
 
-@case("loss-beside-an-unclean-node", "veto 740", restore)
+@case("loss-beside-an-unclean-node", "veto 710", restore)
 def _(d):
     """An operator asserts that n1 is off, but Pacemaker still waits for its fencing."""
     d["nodes"][0]["unclean"] = "yes"

@@ -192,7 +192,7 @@ def _(d):
     d["history"]["records"] = [record(OLD, 4, "cluster", used="no")]
 
 
-@case("adoption-without-quorum", "veto 736", adoption)
+@case("adoption-without-quorum", "veto 220", adoption)
 def _(d):
     """The other partition may adopt another server."""
     d["after"]["quorate"] = "no"

@@ -170,7 +170,8 @@ def _(d: Evidence) -> None:
     """The operator has changed the contract in this ring, so the grant only has to be stored."""
     uninterrupted(d)
     reinstalled(d)
-    d["own"].update(ended_epoch=0, ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
+    d["own"].update(ended_leader=d["after"]["ring_leader"], ended_ring=d["after"]["ring_seq"])
+    d["witnesses"]["ended_by_operator"] = "yes"
 
 
 @case("uninterrupted-standby-may-have-missed-a-failover", "veto 540", synchronous)
@@ -248,6 +249,48 @@ def _(d: Evidence) -> None:
     """No other server is needed, whatever the fence device."""
     uninterrupted(d)
     del d["fencing"]["timer"]
+
+
+@case("last-primary-crashed-in-another-ring", "permit", old.crashed_alone)
+def _(d: Evidence) -> None:
+    """n2 could have been promoted only with a receipt from n1, or by fencing n1."""
+    uninterrupted(d)
+    d["own"]["ended_ring"] = 8
+
+
+@case("last-primary-crashed-in-another-ring-behind-a-fabric-fence", "veto 700", old.crashed_alone)
+def _(d: Evidence) -> None:
+    """Such a device may have cut n1 off while n2 was the primary."""
+    uninterrupted(d)
+    d["own"]["ended_ring"] = 8
+    del d["fencing"]["timer"]
+
+
+@case("last-primary-restarted-alone", "veto 700", old.crashed_alone)
+def _(d: Evidence) -> None:
+    """n2 may have been promoted meanwhile, and be off with the commits that it has acknowledged."""
+
+
+@case("last-primary-and-servers-that-do-not-start", "permit", old.all_crashed)
+def _(d: Evidence) -> None:
+    """No journal has a later grant."""
+
+
+@case("last-primary-and-two-of-three-nodes", "permit", old.all_crashed)
+def _(d: Evidence) -> None:
+    """A later grant would be in the journal of n1 or n2, however Corosync counts the votes."""
+    uninterrupted(d)
+    old.away(d)
+    for view in ("before", "after"):
+        d[view]["by_majority"] = "no"
+
+
+@case("last-primary-and-one-of-three-nodes", "veto 710", old.all_crashed)
+def _(d: Evidence) -> None:
+    """The votes were lowered by hand, and the other two nodes may have continued without n1."""
+    uninterrupted(d)
+    old.away(d)
+    old.away(d, 1)
 
 
 @case("asynchronous-never-sealed", "permit", asynchronous)

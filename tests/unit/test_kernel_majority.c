@@ -77,7 +77,7 @@ static enum vouch_durability durability(const char *members,
 		if (strchr("Uu", *members))
 			it->has_no_records = VOUCH_YES;
 		if (strchr("nus", *members))
-			it->is_new = VOUCH_YES;
+			it->only_stores = VOUCH_YES;
 	}
 	return vouch__durability_judge(&storage);
 }

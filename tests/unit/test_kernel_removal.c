@@ -327,10 +327,6 @@ static struct allowed whole_objections[] = {
 	/* The deletion moves a standby's testimony to the last primary. */
 	{ "witnesses.nodes", "del",
 	  "witness-uninterrupted-standby-may-have-missed-a-failover", 0 },
-	/* Zero states that an operator's change ended the epoch, and no crash. A
-	 * damaged record has no ring either. */
-	{ "own.ended_epoch", "zero",
-	  "witness-uninterrupted-primary-ended-beside-a-reinstalled-voter", 0 },
 	/* Zero states that nothing is announced. An announcement that could not
 	 * be read has the highest epoch (test_authority_witness). */
 	{ "witnesses.nodes.announced", "zero",

@@ -16,13 +16,6 @@ static struct vouch_judgement outdone(enum vouch_reason reason, uint8_t self,
 /*@
   requires \valid_read(evidence) && Bounds(evidence);
   assigns \nothing;
-  ensures \result.holds != 0 ==> NoneUnclean(evidence);
-*/
-static struct vouch_judgement clean(const struct vouch_evidence *evidence);
-
-/*@
-  requires \valid_read(evidence) && Bounds(evidence);
-  assigns \nothing;
 */
 static struct vouch_judgement standby(const struct vouch_evidence *evidence);
 

@@ -80,9 +80,7 @@ struct vouch_history_facts {
 	X(732, ADOPTION_ALONE, REQUIRED, "adoption.alone", "P6-A1",            \
 	  "every other server that responds is a standby")                     \
 	X(734, ADOPTION_FIRST, REQUIRED, "adoption.first", "P6-A3",            \
-	  "neither the database nor the CIB has an earlier grant")             \
-	X(736, ADOPTION_QUORATE, REQUIRED, "adoption.quorate", "P6-A1",        \
-	  "the partition has quorum")
+	  "neither the database nor the CIB has an earlier grant")
 
 /* As the rows of verdict.h. */
 #define VOUCH_HISTORY_REASONS(X)                                               \
@@ -126,10 +124,6 @@ struct vouch_history_facts {
 	  "to see the current primary, run: vouch status")                     \
 	X(ADOPTION_LEFT_OVER,                                                  \
 	  "the CIB has a grant of epoch @a from another setup",                \
-	  "on the primary of that setup, run: vouch leave")                    \
-	X(ADOPTION_QUORATE,                                                    \
-	  "the partition has quorum, or there is no cluster manager", "")      \
-	X(ADOPTION_NO_QUORUM, "@n is not known to have quorum",                \
-	  "start the cluster on the other nodes")
+	  "on the primary of that setup, run: vouch leave")
 
 #endif

@@ -43,8 +43,9 @@ enum vouch_journal_state {
 struct vouch_member_storage {
 	enum vouch_journal_state journal;
 	enum vouch_answer is_intact; /* its journal, as intact.h judges it */
-	/* It is on no list of the grant, or the claim is an operator's. */
-	enum vouch_answer is_new;
+	/* It need not know the earlier grants: it is on no list of this grant,
+	 * or an operator has given up every unknown grant. */
+	enum vouch_answer only_stores;
 	/* It runs Pacemaker, and has not joined or has reported that it has no
 	 * records. It becomes a witness only by seeing the primary. */
 	enum vouch_answer has_no_records;

@@ -69,8 +69,6 @@ struct vouch_branch_facts {
 /* Rules 740 to 759, as the rows of rules.h. Those below 750 can be examined
  * before the database is stopped and an operator is asked. */
 #define VOUCH_BRANCH_RULES(X)                                                  \
-	X(740, BRANCH_CLEAN, REQUIRED, "branch.clean", "P6-A1",                \
-	  "no node is waiting to be fenced")                                   \
 	X(742, BRANCH_STANDBY, REQUIRED, "branch.standby", "P6-S3",            \
 	  "a standby that is promoted with data loss is fit to be a primary")  \
 	X(744, BRANCH_FURTHEST, REQUIRED, "branch.furthest", "P6-S1",          \
@@ -96,7 +94,6 @@ struct vouch_branch_facts {
 
 /* As the rows of verdict.h. */
 #define VOUCH_BRANCH_REASONS(X)                                                \
-	X(BRANCH_CLEAN, "no node is unclean", "")                              \
 	X(BRANCH_UNCLEAN, "Pacemaker is blocked until @n is fenced",           \
 	  "If you know that @n is powered off, run: stonith_admin --confirm "  \
 	  "@n")                                                                \

@@ -54,7 +54,12 @@ struct vouch_witness_facts {
 	/* The CIB may have lost records up to this admin_epoch; 0: it has all.
 	 */
 	uint64_t doubted;
+	/* YES: an operator's change of the contract or new history, and no
+	 * crash, ended the candidate's epoch in own.ended_ring. */
+	enum vouch_answer ended_by_operator;
+#ifndef __FRAMAC__
 	uint64_t sealed_epoch; /* only stored evidence has it */
+#endif
 	/* In the order of the evidence's nodes, and zero from `count` on. */
 	uint32_t count;
 	struct vouch_node_witness nodes[VOUCH_NODES_MAX];

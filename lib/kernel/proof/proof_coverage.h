@@ -169,45 +169,6 @@
   logic integer Witnesses{L}(struct vouch_evidence *e, integer epoch, integer n) =
     n <= 0 ? 0 : Witnesses(e, epoch, n - 1) + Witness(e, n - 1, epoch);
 
-  // It is in this very view, with the configuration that the cluster manager shares.
-  predicate Joined{L}(struct vouch_evidence *e, integer i) =
-    e->nodes[i].cluster_id != 0 && e->nodes[i].online == VOUCH_YES && Seen(e, i);
-
-  predicate Away{L}(struct vouch_evidence *e, integer i) =
-    e->nodes[i].cluster_id != 0 && !Present(e, i);
-
-  // So many of the first n nodes are, or more.
-  predicate JoinedOf{L}(struct vouch_evidence *e, integer n, integer count) =
-    count <= 0 ||
-    (0 < n && (JoinedOf(e, n - 1, count) ||
-               (Joined(e, n - 1) && JoinedOf(e, n - 1, count - 1))));
-
-  // The cluster's configuration has a grant of this epoch.
-  predicate OnRecord{L}(struct vouch_evidence *e, integer epoch) =
-    \exists integer g; 0 <= g < e->grant_count &&
-      e->grants[g].source == VOUCH_SOURCE_CLUSTER && e->grants[g].epoch == epoch;
-
-  // Whoever claimed anything was with one of these nodes then, or is one of them.
-  predicate MeetsAllClaims{L}(struct vouch_evidence *e) =
-    e->after.by_majority != VOUCH_UNKNOWN &&
-    (JoinedOf(e, e->node_count, e->node_count) ||
-     (e->after.by_majority == VOUCH_YES && e->node_count <= e->after.voters &&
-      \exists integer count; e->after.voters < 2 * count &&
-        JoinedOf(e, e->node_count, count)));
-
-  predicate WholeRing{L}(struct vouch_evidence *e) =
-    \forall integer i; 0 <= i < e->node_count ==> Joined(e, i) || Away(e, i);
-
-  // The ring is the one in which the candidate's own server ended that epoch.
-  predicate RingOfEnd{L}(struct vouch_evidence *e, integer epoch) =
-    e->own.ended_epoch == epoch && e->own.ended_ring != 0 &&
-    e->own.ended_ring == e->after.ring_seq &&
-    e->own.ended_leader == e->after.ring_leader && WholeRing(e);
-
-  // The configuration would have each later claim.
-  predicate LatestOnRecord{L}(struct vouch_evidence *e, integer epoch) =
-    Managed(e) && OnRecord(e, epoch) && (RingOfEnd(e, epoch) || MeetsAllClaims(e));
-
   // It is the one whom the g-th grant names, and has all that it ever had.
   predicate Itself{L}(struct vouch_evidence *e, integer g) =
     e->grants[g].holder == e->request.candidate &&
@@ -215,10 +176,11 @@
     Equal(&Candidate(e)->incarnation[0], &e->grants[g].incarnation[0]) &&
     Marked(e) && WalIntact(e, e->request.candidate);
 
+  // Under Pacemaker, NoLaterCommit of proof_witness.h rules out a later epoch.
   predicate SameHolder{L}(struct vouch_evidence *e) =
     \exists integer g; LastWriter(e, g) && Itself(e, g) &&
       (e->node_count < 2 * Witnesses(e, e->grants[g].epoch, e->node_count) ||
-       LatestOnRecord(e, e->grants[g].epoch));
+       Managed(e));
 */
 
 /* --- coverage, and whom nobody may overtake --- */

@@ -28,7 +28,7 @@
 
   predicate Counts{L}(struct vouch_member_storage *m) =
     (Confirms(m) && m->is_intact == VOUCH_YES) ||
-    (m->is_new == VOUCH_YES && HasAnswered(m));
+    (m->only_stores == VOUCH_YES && HasAnswered(m));
 
   // Each set of at least half of the members includes one that counts.
   predicate OnMajority{L}(struct vouch_storage *s) =

@@ -7,11 +7,7 @@
 
 /* clang-format off */
 /*@
-  // Exclusion (P6-A1). Rules 100 to 370 exclude the other nodes.
-
-  predicate NoneUnclean{L}(struct vouch_evidence *e) =
-    \forall integer i; 0 <= i < e->node_count ==>
-      e->nodes[i].unclean != VOUCH_YES;
+  // Exclusion (P6-A1). Rules 100 to 370 and 710 exclude the other nodes.
 
   predicate CandidateStopped{L}(struct vouch_evidence *e) =
     e->branch.directory.runs == VOUCH_NO &&
@@ -198,7 +194,7 @@
   // The theorem.
   predicate MayBranch{L}(struct vouch_evidence *e) =
     VOUCH_KIND_ACCEPTED_LOSS <= e->claim.kind <= VOUCH_KIND_UPGRADE_BACK ==>
-    NoneUnclean(e) && CandidateStopped(e) && BranchLineage(e) &&
+    CandidateStopped(e) && BranchLineage(e) &&
     (e->claim.kind == VOUCH_KIND_UPGRADE ? UpgradeCovers(e) : LossAccepted(e)) &&
     (e->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ==> LeastLoss(e)) &&
     (e->claim.kind == VOUCH_KIND_UPGRADE_BACK ==> BackCovers(e));

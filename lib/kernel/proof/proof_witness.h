@@ -91,7 +91,7 @@
   predicate HolderSuffices{L}(struct vouch_evidence *e) =
     LastHolderStayed(e) &&
     (Asynchronous(e) || EveryMemberOnline(e) ||
-     (e->own.ended_epoch == 0 && EndedInRing(e)));
+     (e->witnesses.ended_by_operator == VOUCH_YES && EndedInRing(e)));
 
   // No epoch that the evidence lacks has acknowledged a commit (P6-S1).
   predicate NoLaterCommit{L}(struct vouch_evidence *e) =
@@ -109,8 +109,8 @@
   predicate OperatorsClaim{L}(struct vouch_evidence *e) =
     e->claim.kind == VOUCH_KIND_ACCEPTED_LOSS ||
     e->claim.kind == VOUCH_KIND_RESTORE ||
-    (e->claim.kind == VOUCH_KIND_PROMOTION && e->own.ended_epoch == 0 &&
-     EndedInRing(e));
+    (e->claim.kind == VOUCH_KIND_PROMOTION &&
+     e->witnesses.ended_by_operator == VOUCH_YES && EndedInRing(e));
 
   predicate CanConfirm{L}(struct vouch_evidence *e, integer i) =
     e->nodes[i].online == VOUCH_YES &&
@@ -136,7 +136,9 @@
 
   predicate NoneUnclean{L}(struct vouch_evidence *e, integer epoch, integer n) =
     \forall integer j; 0 <= j < n ==>
-      e->nodes[j].unclean == VOUCH_NO || Asserted(e, j, epoch);
+      (e->nodes[j].unclean == VOUCH_NO || Asserted(e, j, epoch)) &&
+      (VOUCH_KIND_ACCEPTED_LOSS <= e->claim.kind <= VOUCH_KIND_UPGRADE_BACK ==>
+	e->nodes[j].unclean != VOUCH_YES);
 
   predicate Informs{L}(struct vouch_evidence *e) =
     \exists integer newest; Newest(e, newest) &&

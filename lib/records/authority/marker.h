@@ -140,7 +140,7 @@ void vouch__standing_read(const struct vouch_config *config,
  */
 
 struct vouch_crashed_primary {
-	uint64_t epoch; /* 0: no crash is on record */
+	uint64_t epoch; /* 0 with a ring: an operator ended the epoch */
 	uint32_t ring_leader;
 	uint64_t ring_seq;
 	char boot[VOUCH_NAME_SIZE]; /* an earlier release omits it */

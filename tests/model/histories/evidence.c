@@ -425,6 +425,7 @@ static void own_show(const struct world *world, uint8_t node)
 	evidence.own.adopted = answer(self->files.journal.count);
 	/* This model has one ring, and no false fencing. */
 	evidence.own.ended_ring = evidence.own.ended_leader = 1;
+	evidence.witnesses.ended_by_operator = VOUCH_YES;
 	evidence.tail = tail_of(world, head_of(world, node));
 	evidence.offer.pinned = VOUCH_YES;
 	contract_show(world, node, &evidence.offer.contract);

@@ -803,36 +803,7 @@ static int ends_in_seal(evidence_t *e, const struct epoch *held)
 	       e->tail.end_lsn == end_of(candidate_of(e));
 }
 
-/* Who is not in the ring of the last primary's end could only have claimed after fencing
- * that one, which ends a ring. Of all others the configuration here has each claim; so it
- * has where no quorate partition can have been without somebody who is here. */
-static int nobody_claimed_since(evidence_t *e, uint64_t epoch)
-{
-	uint32_t i, here = 0, unclear = 0, named = 0;
-
-	for (i = 0; i < e->node_count; i++) {
-		const struct vouch_node *n = &e->nodes[i];
-		int shares = n->cluster_id != 0 && yes(n->online) &&
-			     is_member(e, (uint8_t)i);
-
-		here += (uint32_t)shares;
-		unclear += !shares && (n->cluster_id == 0 || is_shown(e, n));
-	}
-	for (i = 0; i < e->grant_count; i++)
-		named |= e->grants[i].source == VOUCH_SOURCE_CLUSTER &&
-			 e->grants[i].epoch == epoch;
-	if (!managed(e) || !named)
-		return 0;
-	if (unclear == 0 && e->own.ended_epoch == epoch && e->own.ended_ring != 0 &&
-	    e->own.ended_leader == e->after.ring_leader &&
-	    e->own.ended_ring == e->after.ring_seq)
-		return 1;
-	if (here == e->node_count)
-		return yes(e->after.by_majority) || no(e->after.by_majority);
-	return yes(e->after.by_majority) && e->after.voters >= e->node_count &&
-	       here * 2 > e->after.voters;
-}
-
+/* Under Pacemaker, is_witnessed() rules out a later epoch for a stated promotion. */
 static int is_latest(evidence_t *e, uint64_t epoch)
 {
 	uint32_t i, witnesses = 0;
@@ -841,7 +812,7 @@ static int is_latest(evidence_t *e, uint64_t epoch)
 		witnesses += answered(&e->nodes[i].probe) &&
 			     yes(e->nodes[i].probe.in_recovery) &&
 			     e->nodes[i].probe.epoch <= epoch;
-	return witnesses * 2 > e->node_count || nobody_claimed_since(e, epoch);
+	return witnesses * 2 > e->node_count || (managed(e) && e->claim.kind == VOUCH_KIND_PROMOTION);
 }
 
 static int has_timeline_of(const struct vouch_probe *c, const struct vouch_probe *x)
@@ -1306,7 +1277,7 @@ static int is_witnessed(evidence_t *e)
 	const struct witnesses w = witnesses_of(e);
 	const uint32_t k = least_acknowledgers(e);
 	const int has_holder = w.uninterrupted && (w.holders & ~w.uninterrupted) == 0;
-	const int changes_contract = e->own.ended_epoch == 0 && e->own.ended_ring != 0 &&
+	const int changes_contract = yes(e->witnesses.ended_by_operator) && e->own.ended_ring != 0 &&
 				     e->own.ended_ring == e->after.ring_seq && e->own.ended_leader == e->after.ring_leader;
 
 	if (size_of(w.members) <= 2 ? all_answer(e, &w, w.members, w.never_admitted)
@@ -1324,7 +1295,7 @@ static int is_witnessed(evidence_t *e)
 /* No member is unclean, and the claim can get a majority, or the answers of all members. */
 static int informs_all(evidence_t *e)
 {
-	const int is_by_operator = e->own.ended_epoch == 0 && e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
+	const int is_by_operator = yes(e->witnesses.ended_by_operator) && e->own.ended_ring != 0 && e->own.ended_ring == e->after.ring_seq &&
 				   e->own.ended_leader == e->after.ring_leader;
 	const struct witnesses w = witnesses_of(e);
 	const uint32_t sets[] = { w.members, w.listed };

@@ -60,7 +60,7 @@ static struct fact cluster_fact(struct variation *it)
 	struct vouch_admission *admission =
 		&evidence->admissions[draw(it, evidence->admission_count)];
 	const struct fact facts[] = {
-		ANSWER(evidence->after.by_majority),
+		ANSWER(evidence->witnesses.ended_by_operator),
 		VALUE(evidence->after.voters),
 		VALUE(evidence->own.ended_epoch),
 		VALUE(evidence->own.ended_ring),
