@@ -178,8 +178,11 @@ enum vouch_error_code vouch__gate_claim(struct vouch_context *context,
 	     grant->outcome != VOUCH_GRANT_OPEN))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__record_grant(context->journal, &named, error));
-	/* After a promotion, the agent's notification does that. */
-	if (context->cluster && permit->kind != VOUCH_KIND_PROMOTION)
+	/* Any other claim may yet be declared void, and must then not have
+	 * verified a rolled-back node (regression failed-accept-loss). */
+	if (context->cluster && (permit->kind == VOUCH_KIND_ADOPTION ||
+				 permit->kind == VOUCH_KIND_SITE_JOIN ||
+				 permit->kind == VOUCH_KIND_SITE_YIELD))
 		vouch__testimony_claimed(context, grant->epoch, deadline);
 	return VOUCH_OK;
 }

@@ -21,6 +21,7 @@
 #include "records/authority/operator_records.h"
 #include "records/history/histories.h"
 #include "records/peers/peer_positions.h"
+#include "records/peers/testimony.h"
 #include "records/sites/sites.h"
 #include "storage/state_file.h"
 
@@ -176,13 +177,7 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	if (!finding)
 		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
 				   UINT16_MAX);
-	if (finding)
-		return veto_report(it, finding);
-	/* Beside a primary, the verdict has ended before rule 710. */
-	return stage == VOUCH_BESIDE_PRIMARY
-		       ? vouch__majority_check(it->context,
-					       VOUCH_NEEDS_WITNESSES, it->error)
-		       : VOUCH_OK;
+	return finding ? veto_report(it, finding) : VOUCH_OK;
 }
 
 struct promotion_trial {
@@ -800,6 +795,9 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 			it->error, VOUCH_E_STATE,
 			"the CIB has lost the grant of the new history, and "
 			"vouch could not restore it (P6-A1). Start all nodes");
+	if (context->cluster)
+		vouch__testimony_claimed(context, it->progress.history.epoch,
+					 vouch__branch_soon());
 	/* The new history gives up what the peer may have committed alone. */
 	VOUCH_TRY(vouch__state_forget(it->config, VOUCH_FILE_SUSPENDED,
 				      it->error));

@@ -258,15 +258,9 @@ static struct allowed unused_facts[] = {
 	{ "own.text_order", "yes unknown", NULL, 0 },
 	/* No rule reads it: adoption is proven by a grant. */
 	{ "own.adopted", "*", NULL, 0 },
-	/* What quorum takes, and where the last primary ended, matter where too few
-	 * servers answer; either does. */
+	/* No rule reads it. */
 	{ "before.by_majority", "*", NULL, 0 },
-	{ "before.voters", "*", NULL, 0 },
 	{ "after.by_majority", "*", NULL, 0 },
-	{ "after.voters", "*", NULL, 0 },
-	{ "own.ended_epoch", "*", NULL, 0 },
-	{ "own.ended_leader", "*", NULL, 0 },
-	{ "own.ended_ring", "*", NULL, 0 },
 	/* It only objects. */
 	{ "other.noted.before", "*", NULL, 0 },
 	/* There is no seal, or none is needed; an answer without its condition
