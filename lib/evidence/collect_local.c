@@ -157,7 +157,7 @@ static int may_lack_record(const struct vouch_evidence *evidence)
  * behind. So the same pages count for the candidate, if its WAL has them
  * (P6-F3). They contain no commit (P6-S1).
  */
-static void part_count(struct vouch_collection *collection)
+void vouch__collect_partial_record(struct vouch_collection *collection)
 {
 	const struct vouch_engine *engine = collection->context->engine;
 	struct vouch_evidence *evidence = collection->evidence;
@@ -209,7 +209,6 @@ void vouch__collect_tail(struct vouch_collection *collection)
 					evidence->tail.end_lsn,
 					own->received_lsn) != VOUCH_YES)
 		memset(&evidence->tail, 0, sizeof(evidence->tail));
-	part_count(collection);
 }
 
 void vouch__collect_sealed_record(struct vouch_collection *collection)

@@ -156,6 +156,9 @@ vouch__collect_member_rows(struct vouch_collection *collection,
 			   const struct vouch_notes_told *reports);
 /* The WAL beyond the position that its server has replayed. */
 void vouch__collect_tail(struct vouch_collection *collection);
+/* Counts the pages of an incomplete record as received. This needs the tail,
+ * and the positions that the peers have recorded. */
+void vouch__collect_partial_record(struct vouch_collection *collection);
 /* If the candidate has left its sealed epoch's timeline, this replaces the tail
  * with the record at the seal's position (rule 520). Rule 600 needs no tail
  * once all WAL is replayed. */

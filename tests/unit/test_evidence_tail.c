@@ -2,6 +2,7 @@
 /* A restarted candidate is not behind a standby that has only the same part of
  * an incomplete record (P6-F3). A candidate that may have lost a record is
  * vetoed (P6-S1). */
+#include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -129,6 +130,50 @@ static void a_part_hides_no_rollback(void **state)
 	assert_false(is_permitted());
 }
 
+static char attribute[1024];
+
+static enum vouch_error_code notes_observe(struct vouch_cluster *cluster,
+					   struct vouch_deadline deadline,
+					   struct vouch_notes_told *list,
+					   struct vouch_error *error)
+{
+	(void)cluster;
+	(void)deadline;
+	(void)error;
+	list->count = 1;
+	VOUCH_COPY(list->by[0].node, "n3");
+	VOUCH_COPY(list->by[0].text, attribute);
+	return VOUCH_OK;
+}
+
+/* n3 publishes that it has seen the candidate at this position. */
+static void position_publish(uint64_t lsn)
+{
+	struct vouch_probe own;
+
+	assert_int_equal(probe(&trial.config, &trial.config.members[1],
+			       vouch__deadline_in(5000), &own, NULL),
+			 VOUCH_OK);
+	(void)snprintf(attribute, sizeof(attribute),
+		       "{\"nodes\":{\"n2\":{\"incarnation\":\"%s\","
+		       "\"timeline\":1,\"lsn\":%" PRIu64 "}},%s",
+		       own.incarnation, lsn,
+		       strstr(WORLD_TESTIMONY, "\"granted\""));
+}
+
+static void a_part_hides_no_position_that_a_peer_has_recorded(void **state)
+{
+	struct vouch_cluster_ops ops = *context.cluster_ops;
+
+	(void)state;
+	ops.notes_observe = notes_observe;
+	context.cluster_ops = &ops;
+	position_publish(whole_end);
+	assert_true(is_permitted());
+	position_publish(whole_end + 64);
+	assert_false(is_permitted());
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -139,6 +184,9 @@ int main(void)
 			end),
 		cmocka_unit_test_setup_teardown(a_part_hides_no_rollback, begin,
 						end),
+		cmocka_unit_test_setup_teardown(
+			a_part_hides_no_position_that_a_peer_has_recorded,
+			begin, end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
