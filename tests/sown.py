@@ -138,7 +138,7 @@ JUDGED: dict[str, list[Change]] = {
     "a damaged record shows no rollback": [
         ("intact.c", "return objection != VOUCH_R_INTERSECT_SET_BACK ||", "return")],
     "an interrupted member counts": [("intact.c", "it.of_wal || all.of_wal,", "1,")],
-    "FALSE VETO: a restart of all nodes": [("intact.c", "int is_restart = 1;", "int is_restart = 0;")],
+    "FALSE VETO: a restart of all nodes": [("intact.c", "int is_restart = 1,", "int is_restart = 0,")],
     "an unclean member misses the grant": [("witness.c", "evidence->nodes[i].unclean != VOUCH_NO &&", "0 &&")],
     "FALSE VETO: watchdog that is accepted does not count": [
         ("fencing.c", "evidence->request.watchdog_accepted == VOUCH_YES ?", "0 ?")],
@@ -382,6 +382,8 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
         ("intact.c", "all.of_journal = 0;", ";")]),
     "intact-always-a-restart": ("of_all", "every failure passes for a restart of all nodes", [
         ("intact.c", "is_restart = 0;", ";")]),
+    "intact-stopped-ahead": ("of_all", "a restart of all nodes excuses a stop record with more WAL", [
+        ("intact.c", "is_stopped_ahead = 1;", ";")]),
     "intact-stopped-ahead": ("is_accounted_for", "a stopped member may have more WAL", [
         ("intact.c", "of->stopped.end_lsn)));", "0)));")]),
     "intact-no-witness": ("keeps_journal", "a reinstalled member's journal counts", [

@@ -134,16 +134,17 @@ static uint64_t other_history(const struct vouch_branching *it)
 		       : 0;
 }
 
-/* Returns true if the stop of the database ends that veto. The claim is decided
- * after the real stop (P6-A1). */
+/* Returns true if the stop of the database ends that veto, and then fills
+ * `verdict`. The claim is decided after the real stop (P6-A1). */
 static int ends_with_stop(const struct vouch_branching *it,
-			  const struct vouch_finding *finding)
+			  const struct vouch_finding *finding,
+			  struct vouch_verdict *verdict)
 {
 	VOUCH_LOCAL(struct vouch_evidence, stopped);
-	VOUCH_LOCAL(struct vouch_verdict, verdict);
 
 	if (!is_loss_or_restore(it) ||
-	    (finding->rule != VOUCH_RULE_GRANTS_AGREE &&
+	    (finding->rule != VOUCH_RULE_CLASS &&
+	     finding->rule != VOUCH_RULE_GRANTS_AGREE &&
 	     finding->rule != VOUCH_RULE_EXCLUSION))
 		return 0;
 	vouch__stop_suppose(&it->evidence, stopped);
@@ -161,19 +162,21 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	const int pending = stage == VOUCH_BEFORE_CONVERSION
 				    ? VOUCH_RULE_BRANCH_LINEAGE
 				    : VOUCH_RULE_BRANCH_STOPPED;
-	VOUCH_OWNED(struct vouch_verdict, verdict) = malloc(sizeof(*verdict));
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	VOUCH_LOCAL(struct vouch_verdict, stopped);
 	const struct vouch_finding *finding;
 
-	if (!verdict)
-		return VOUCH_NO_MEMORY(it->error);
 	/* The operator is going to be asked for that. */
 	it->evidence.history.given_up = other_history(it);
 	vouch__decide(&it->evidence, verdict);
 	finding = unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_FORM);
 	if (!finding)
 		finding = unproven(verdict, first, pending - 1);
-	if (finding && ends_with_stop(it, finding))
-		finding = unproven(verdict, VOUCH_RULE_OTHERS + 1, pending - 1);
+	if (finding && ends_with_stop(it, finding, stopped))
+		finding = unproven(stopped, first, VOUCH_RULE_INFORMED);
+	if (!finding)
+		finding =
+			unproven(verdict, VOUCH_RULE_INFORMED + 1, pending - 1);
 	if (!finding)
 		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
 				   UINT16_MAX);

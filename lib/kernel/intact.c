@@ -383,43 +383,60 @@ struct verification {
 
 /* A commit is on k + 1 members, and the budget is k. So one copy is left if
  * every member responds. A restart of all nodes is the first exception to the
- * budget. Without a cluster manager, nothing shows an interruption. Evidence
- * that states no claim has no such facts, and leads to no grant. */
+ * budget, unless a stop record shows more WAL (regression
+ * reverted-beside-standby-mode). Without a cluster manager, nothing shows an
+ * interruption. Evidence that states no claim has no such facts, and leads to
+ * no grant. */
+/* clang-format off */
 /*@
   requires \valid_read(evidence) && Form(evidence);
   assigns \nothing;
-  ensures \result.of_wal != 0 ==> AllAccounted(evidence) || Excepted(evidence);
-  ensures \result.of_journal != 0 ==> AllPublish(evidence) ||
-  Excepted(evidence);
+  ensures \result.of_wal != 0 ==>
+    AllAccounted(evidence) || WalExcepted(evidence);
+  ensures \result.of_journal != 0 ==> AllPublish(evidence) || Excepted(evidence);
 */
+/* clang-format on */
 static struct verification of_all(const struct vouch_evidence *evidence)
 {
 	struct verification all = { 1, 1 };
-	int is_restart = 1;
+	int is_restart = 1, is_stopped_ahead = 0;
 
+	/* clang-format off */
 	/*@
 	  loop invariant 0 <= i <= evidence->node_count;
 	  loop invariant all.of_wal != 0 ==>
 	    \forall integer j; 0 <= j < i ==> Accounted(evidence, j);
-	  loop invariant all.of_journal != 0 ==> \forall integer j; 0 <= j < i
-	  ==> Publishes(evidence, j); loop invariant is_restart != 0 ==> \forall
-	  integer j; 0 <= j < i ==> Interrupted(evidence, j); loop assigns i,
-	  all, is_restart; loop variant evidence->node_count - i;
+	  loop invariant all.of_journal != 0 ==>
+	    \forall integer j; 0 <= j < i ==> Publishes(evidence, j);
+	  loop invariant is_restart != 0 ==>
+	    \forall integer j; 0 <= j < i ==> Interrupted(evidence, j);
+	  loop invariant is_stopped_ahead == 0 ==>
+	    \forall integer j; 0 <= j < i ==> !StoppedAhead(evidence, j);
+	  loop assigns i, all, is_restart, is_stopped_ahead;
+	  loop variant evidence->node_count - i;
 	*/
+	/* clang-format on */
 	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		if (all.of_wal && !is_accounted_for(evidence, i))
+		const struct vouch_node *of = &evidence->nodes[i];
+
+		if (!is_accounted_for(evidence, i)) {
 			all.of_wal = 0;
-		if (evidence->nodes[i].online != VOUCH_YES ||
+			if (of->online == VOUCH_YES && has_stop_record(of))
+				is_stopped_ahead = 1;
+		}
+		if (of->online != VOUCH_YES ||
 		    (evidence->witnesses.nodes[i].journal == VOUCH_UNKNOWN &&
 		     evidence->witnesses.nodes[i].needs_rejoin != VOUCH_YES))
 			all.of_journal = 0;
 		if (!is_interrupted(evidence, i))
 			is_restart = 0;
 	}
-	if (is_restart || evidence->manager == VOUCH_MANAGER_NONE ||
+	if (evidence->manager == VOUCH_MANAGER_NONE ||
 	    evidence->claim.kind == VOUCH_KIND_UNSTATED)
-		all.of_wal = all.of_journal = 1;
-	return all;
+		return (struct verification){ 1, 1 };
+	return (struct verification){ all.of_wal ||
+					      (is_restart && !is_stopped_ahead),
+				      all.of_journal || is_restart };
 }
 
 /*@

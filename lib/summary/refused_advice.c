@@ -660,6 +660,8 @@ void vouch__refused_advise(struct vouch_refused *refused)
 		witness_returns(refused);
 	else if (refused->last_returns)
 		last_returns(refused);
+	else if (refused->lead->reason == VOUCH_R_INFORMED_MINORITY)
+		reason_fix(refused);
 	else if (set)
 		vouch__refused_steps(refused, set);
 	else

@@ -137,6 +137,13 @@ def _(d: Evidence) -> None:
     stopped_at(d, old.LSN)
 
 
+@case("all-nodes-behind-a-stopped-member", "veto 540", all_returned, 0, 1, 2)
+def _(d: Evidence) -> None:
+    """This is no ordinary restart of all nodes, because n3 shows the WAL that n1 has lost."""
+    d["nodes"][0]["probe"] = old.probe(8, inc="i1")
+    stopped_at(d, old.LSN_AHEAD)
+
+
 @case("primary-behind-a-stopped-member", "veto 540", all_returned, 0)
 def _(d: Evidence) -> None:
     """Rule 550 does not compare a stopped server."""

@@ -90,7 +90,8 @@ static int is_interrupted(const struct vouch_evidence *evidence, uint32_t g);
 static struct vouch_judgement first(const struct vouch_evidence *evidence);
 
 /*@
-  READS_HISTORY(evidence);
+  requires \valid_read(evidence);
+  assigns \nothing;
   ensures \result.holds != 0 ==> AdoptsInQuorum(evidence);
 */
 static struct vouch_judgement quorate(const struct vouch_evidence *evidence);

@@ -140,6 +140,16 @@
     AllInterrupted(e) || e->manager == VOUCH_MANAGER_NONE ||
     e->claim.kind == VOUCH_KIND_UNSTATED;
 
+  // An online member's stop record may show WAL that the candidate lacks.
+  predicate StoppedAhead{L}(struct vouch_evidence *e, integer i) =
+    e->nodes[i].online == VOUCH_YES && ByStopRecord(&e->nodes[i]) &&
+    !Accounted(e, i);
+
+  predicate WalExcepted{L}(struct vouch_evidence *e) =
+    e->manager == VOUCH_MANAGER_NONE || e->claim.kind == VOUCH_KIND_UNSTATED ||
+    (AllInterrupted(e) &&
+     \forall integer i; 0 <= i < e->node_count ==> !StoppedAhead(e, i));
+
   predicate NoBudget{L}(struct vouch_evidence *e) =
     \exists integer g; LastPromotion(e, g) && e->grants[g].contract.k == 0;
 
@@ -172,7 +182,7 @@
 /*@
   predicate WalVerified{L}(struct vouch_evidence *e, integer i) =
     (Uninterrupted(e, i) && Recovered(e, i)) || AllAccounted(e) || NoBudget(e) ||
-    Excepted(e);
+    WalExcepted(e);
 
   predicate JournalVerified{L}(struct vouch_evidence *e, integer i) =
     Continues(e, i) || AllPublish(e) || NoBudget(e) || Excepted(e) ||

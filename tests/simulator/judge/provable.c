@@ -539,6 +539,12 @@ static const struct vouch_grant *last_promoted(evidence_t *e)
 	return last;
 }
 
+static int has_no_budget(evidence_t *e)
+{
+	return e->manager == VOUCH_MANAGER_NONE || e->claim.kind == VOUCH_KIND_UNSTATED ||
+	       (last_promoted(e) && last_promoted(e)->contract.k == 0);
+}
+
 /* The guarantee covers no rollback with k=0, or in a restart of all nodes. */
 static int covers_no_rollback(evidence_t *e)
 {
@@ -551,8 +557,7 @@ static int covers_no_rollback(evidence_t *e)
 		running += yes(says) || (says != VOUCH_NO && n->online != VOUCH_NO &&
 					 (n->probe.condition != VOUCH_ABSENT || n->stopped.condition != VOUCH_ABSENT));
 	}
-	return running == 0 || e->manager == VOUCH_MANAGER_NONE || e->claim.kind == VOUCH_KIND_UNSTATED ||
-	       (last_promoted(e) && last_promoted(e)->contract.k == 0);
+	return running == 0 || has_no_budget(e);
 }
 
 static int is_in_candidate(evidence_t *e, uint64_t epoch, uint64_t lsn)
@@ -581,11 +586,15 @@ static int may_hide_wal(evidence_t *e, uint8_t node)
 static int is_beyond_suspicion(evidence_t *e, uint8_t node)
 {
 	const struct vouch_node_witness *says = &e->witnesses.nodes[node];
-	uint32_t hiding = 0;
+	uint32_t hiding = 0, showing = 0;
 
-	for (uint8_t i = 0; i < e->node_count; i++)
+	for (uint8_t i = 0; i < e->node_count; i++) {
+		const struct vouch_node *n = &e->nodes[i];
+
 		hiding += (uint32_t)may_hide_wal(e, i);
-	return hiding == 0 || covers_no_rollback(e) ||
+		showing += may_hide_wal(e, i) && yes(n->online) && n->probe.condition == VOUCH_ABSENT && n->stopped.condition == VOUCH_PRESENT;
+	}
+	return hiding == 0 || has_no_budget(e) || (showing == 0 && covers_no_rollback(e)) ||
 	       (is_running_since_verified(e, node) &&
 		((says->primary_epoch | says->primary_lsn) == 0 || is_in_candidate(e, says->primary_epoch, says->primary_lsn)));
 }
