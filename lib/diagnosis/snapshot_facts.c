@@ -718,6 +718,12 @@ void snapshot_situation_find(struct vouch_context *context,
 	struct vouch_facts *facts = &snapshot->scene;
 	struct vouch_node_set writable;
 
+	/* Pacemaker is not the cause if it has reported the membership. */
+	facts->has_unreadable_record =
+		!snapshot->is_evidence_known &&
+		(snapshot->evidence.before.condition == VOUCH_PRESENT ||
+		 snapshot->evidence_error.code == VOUCH_E_MALFORMED ||
+		 snapshot->evidence_error.code == VOUCH_E_CORRUPT);
 	if (!snapshot->is_evidence_known)
 		evidence_make(snapshot);
 	degraded_list(snapshot);
@@ -727,10 +733,6 @@ void snapshot_situation_find(struct vouch_context *context,
 	facts->here = snapshot->evidence.request.candidate;
 	facts->now_s = (uint64_t)time(NULL);
 	facts->lacks_root = vouch__privilege_was_root(NULL) != VOUCH_OK;
-	facts->has_unreadable_record =
-		!snapshot->is_evidence_known &&
-		(snapshot->evidence_error.code == VOUCH_E_MALFORMED ||
-		 snapshot->evidence_error.code == VOUCH_E_CORRUPT);
 	resource_read(context, deadline, snapshot);
 	(void)vouch__commands_read(context, deadline, facts->command,
 				   facts->copy);

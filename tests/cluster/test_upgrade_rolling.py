@@ -31,7 +31,9 @@ def unsupported(report):
         for node, command in (("n2", "check"), ("n1", "--yes switchover n2"), ("n1", "--yes restart n1"), ("n1", "--yes contract set --k=2")):
             code, text = printed(node, *command.split())
             report.check("unsupported: vouch %s refuses" % command, code != 0 and refusal in text, (code, text))
-        print("# %s\n# %s" % (printed("n1", "status"), printed("n1", "doctor")), flush=True)
+        text = printed("n1", "status")[1]
+        report.check("unsupported: vouch status blames nothing else, and promises no failover",
+                     "does not respond" not in text and "can take over" not in text, text)
         report.check("unsupported: the primary keeps running, and is healthy", printed("n1", "health", "primary")[0] == 0 and
                      it.sql("n1", "select pg_postmaster_start_time()") == started)
         upgrade(it, "n3", previous)
