@@ -17,7 +17,9 @@ def only_votes(c: Cluster) -> None:
             on.says(c, standby, "No primary", other)
         c.types(other, "sh", "-c", on.commands.START.splitlines()[-1])
         del c.away[other]
-    on.taken_over(c, primary)
+        c.expect(not c.until(c.primary, 30), "a node is promoted although the restarted standby may have been reverted")
+        c.it.run("power", "on", primary)
+        on.must(c, c.primary, "there is no primary, although all nodes are back")
 
 
 def pending_at_start(c: Cluster) -> None:
@@ -58,7 +60,7 @@ def last_man_standing(c: Cluster) -> None:
 TRIALS = [
     Trial("standby-only-votes", "Pacemaker is stopped on a standby while Corosync goes on there, and then the primary is lost.",
           only_votes, then=(), source="ClusterLabs/pacemaker#3232",
-          now="Nobody is promoted while that standby cannot report its WAL position; `vouch status` names it, and its start is enough.",
+          now="Nobody is promoted while that standby cannot report its WAL position; `vouch status` names it. The former primary is needed too.",
           limit="Pacemaker is stopped on a standby, and then the primary is lost"),
     Trial("node-pending-at-the-start",
           "The cluster starts, and on one node Corosync gives its vote while Pacemaker is not there yet.",
