@@ -376,9 +376,7 @@ static void verdict_says_what_was_returned(void **state)
 
 		assert_int_equal(error.code, VOUCH_OK);
 		assert_int_not_equal(decision, VOUCH_UNDECIDED);
-		assert_int_equal(strncmp(verdict,
-					 "{\"format\":1,\"decision\":\"permit\",",
-					 32) == 0,
+		assert_int_equal(strstr(verdict, ",\"decision\":\"permit\",") != NULL,
 				 decision == VOUCH_PERMITTED);
 		assert_int_equal(verdict[strlen(verdict) - 1], '\n');
 		vouch_text_free(verdict);

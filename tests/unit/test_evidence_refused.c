@@ -542,13 +542,6 @@ static int value_fits(const struct vouch_field *field, const char *json)
 	}
 }
 
-/* The mark of a document that predates rule 763. */
-static int is_reserved(const char *path, const char *json)
-{
-	return strcmp(path, "document.site.witnesses.members") == 0 &&
-	       strcmp(json, "4294967295") == 0;
-}
-
 /* Without these as they were, the rest of the document cannot be read. */
 static int is_needed_elsewhere(const char *path)
 {
@@ -582,8 +575,7 @@ static void values_set(struct trial *trial, struct json_object *object,
 			if (!value && strcmp(values[j], "null") != 0)
 				continue;
 			(void)json_object_object_add(object, field->name, value);
-			if (!value_fits(field, values[j]) ||
-			    is_reserved(inner, values[j]))
+			if (!value_fits(field, values[j]))
 				trial_refused(trial, inner, values[j]);
 			else if (!is_needed_elsewhere(inner))
 				trial_read(trial, inner);
