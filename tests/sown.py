@@ -263,8 +263,7 @@ OF_SITES = {
     "a loss is claimed without the record of its prompt": ["--truth", "--bug=claim-without-its-prompt"],
     "a take-over does not raise admin_epoch": ["--truth", "--bug=take-over-keeps-admin-epoch"],
     "a pushed CIB revives a confirmation": ["--truth", "--bug=push-revives-confirmation"],
-    # About one history in 200000 shows it, so the search begins near one.
-    "a seal is offered before its hand-over is journalled": ["--truth", "--bug=seal-before-the-journal", "--seed=1075000"],
+    "a seal is offered before its hand-over is journalled": ["--truth", "--bug=seal-before-the-journal"],
     "a site needs no witnesses": ["--truth", "--bug=any-node-remembers"],
     "a removed site is not checked": ["--truth", "--bug=removed-site-unchecked"],
 }

@@ -4,38 +4,6 @@
 
 #include <string.h>
 
-enum event {
-	COMMIT,
-	PROMOTE,
-	ROUND,
-	ROUNDS,
-	STREAM,
-	SITE_ON,
-	NODE_ON,
-	REPAIR,
-	ADD,
-	JOIN,
-	LOST_NEXT,
-	/* Each history has a random selection of the rest. */
-	SITE_OFF,
-	LOST,
-	MOVE,
-	SEAL,
-	TAKE,
-	NODE_OFF,
-	SERVER_STOP,
-	CUT,
-	REFUSE,
-	KILL,
-	SLOW_ROUND,
-	CLOCK,
-	CIB_SAVE,
-	CIB_PUSH,
-	REMOVE,
-	REINSTALL,
-	EVENTS
-};
-
 static const uint8_t weights[EVENTS] = {
 	[COMMIT] = 6,	[PROMOTE] = 16,	   [ROUND] = 12,     [ROUNDS] = 12,
 	[STREAM] = 8,	[SITE_ON] = 6,	   [NODE_ON] = 6,    [REPAIR] = 2,
@@ -104,6 +72,8 @@ static struct step draw(const void *state, uint64_t *seed)
 	const struct world *w = state;
 	struct step step;
 
+	if (opening_draw(w, seed, &step))
+		return step;
 	do
 		step.kind = (uint8_t)driver_random(seed, EVENTS);
 	while (!(w->enabled >> step.kind & 1) ||
@@ -364,11 +334,14 @@ static int happen(struct world *w, struct node *node, struct step step)
 static int apply(void *state, struct step step)
 {
 	struct world *w = state;
+	const int is_of_opening = (step.c & OF_OPENING) != 0;
 
+	step.c &= OF_OPENING - 1;
+	w->opened += (uint8_t)is_of_opening;
 	w->tick++;
 	if (!happen(w, &w->sites[step.a / NODES].nodes[step.a % NODES], step)) {
 		w->tick--;
-		return 0;
+		return is_of_opening;
 	}
 	if (step.b != WHOLE &&
 	    (step.kind == ROUND || step.kind == SLOW_ROUND ||
@@ -400,6 +373,7 @@ static void begin(void *state, uint64_t *seed)
 	if (w->enabled >> CIB_PUSH & 1)
 		w->enabled &= ~(1u << REINSTALL);
 	w->enabled |= (w->enabled >> REINSTALL & 1) << NODE_OFF;
+	opening_choose(w, seed);
 	w->kept = (uint8_t)driver_random(seed, 2);
 	w->is_hard = (w->enabled >> CIB_PUSH & 1) && driver_random(seed, 2);
 	w->is_race = w->is_hard && driver_random(seed, 2);

@@ -275,7 +275,9 @@ static void cluster_show(const struct world *w, const struct node *node,
 	evidence.claim.kind = kind;
 	view_show(site, &evidence.before, 1);
 	view_show(site, &evidence.after, 9);
-	evidence.node_count = evidence.witnesses.count = NODES;
+	evidence.node_count = NODES;
+	/* vouch__collect_cluster() reads no testimony for a site's claim. */
+	evidence.witnesses.count = kind == VOUCH_KIND_PROMOTION ? NODES : 0;
 	for (int i = 0; i < NODES; i++)
 		node_show(&site->nodes[i], site->keepers, &evidence.nodes[i]);
 	strcpy(evidence.nodes[NOBODY].name, node_names[node->site][NOBODY]);

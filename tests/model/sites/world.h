@@ -11,6 +11,38 @@ enum { NODES = 3, NOBODY = NODES, RECORDS = 250, GRANTS = 64, FILES = 2 };
 /* How many durable steps a command takes before it is cut off: all of them. */
 enum { WHOLE = 9 };
 
+enum event {
+	COMMIT,
+	PROMOTE,
+	ROUND,
+	ROUNDS,
+	STREAM,
+	SITE_ON,
+	NODE_ON,
+	REPAIR,
+	ADD,
+	JOIN,
+	LOST_NEXT,
+	/* Each history has a random selection of the rest. */
+	SITE_OFF,
+	LOST,
+	MOVE,
+	SEAL,
+	TAKE,
+	NODE_OFF,
+	SERVER_STOP,
+	CUT,
+	REFUSE,
+	KILL,
+	SLOW_ROUND,
+	CLOCK,
+	CIB_SAVE,
+	CIB_PUSH,
+	REMOVE,
+	REINSTALL,
+	EVENTS
+};
+
 enum bug {
 	BUG_FOLLOWS_NEVER_LED,
 	BUG_ORDER_BY_NUMBER,
@@ -163,6 +195,7 @@ struct world {
 	uint8_t kept;	  /* the site that an operator prefers in the end */
 	uint8_t is_hard;  /* see weight_of() */
 	uint8_t is_race;  /* see race() */
+	uint8_t opening, opened; /* see openings.c */
 	uint8_t is_ambiguous, was_pushed, is_contradicted;
 };
 
@@ -242,6 +275,11 @@ int site_take(struct world *w, struct node *node, int file, int steps);
 int site_lost(struct world *w, struct node *node);
 int site_lost_next(struct world *w, struct site *site, int steps);
 int stream(struct world *w, struct node *node, int how);
+
+/* openings.c: the first events of some histories. */
+enum { OF_OPENING = 4 }; /* a bit in step.c */
+void opening_choose(struct world *w, uint64_t *seed);
+int opening_draw(const struct world *w, uint64_t *seed, struct step *step);
 
 /* earlier.c: former rules, as seeded bugs. */
 int earlier_is_replaced(struct world *w, struct node *node,
