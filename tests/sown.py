@@ -265,6 +265,9 @@ OF_SITES = {
     "a pushed CIB revives a confirmation": ["--truth", "--bug=push-revives-confirmation"],
     "a seal is offered before its hand-over is journalled": ["--truth", "--bug=seal-before-the-journal"],
     "a site needs no witnesses": ["--truth", "--bug=any-node-remembers"],
+    "a site believes the journal of a reverted node": ["--truth", "--bug=journals-unjudged"],
+    "two journals outvote a later grant": ["--truth", "--bug=later-grant-outvoted"],
+    "one verified node speaks for its site": ["--truth", "--bug=one-verified-suffices"],
     "a removed site is not checked": ["--truth", "--bug=removed-site-unchecked"],
 }
 

@@ -178,8 +178,11 @@ enum vouch_error_code vouch__gate_claim(struct vouch_context *context,
 	     grant->outcome != VOUCH_GRANT_OPEN))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__record_grant(context->journal, &named, error));
-	/* After a promotion, the agent's notification does that. */
-	if (context->cluster && permit->kind != VOUCH_KIND_PROMOTION)
+	/* After a promotion, the agent's notification does that. A site that
+	 * steps down is verified by the other site's primary. */
+	if (context->cluster && permit->kind != VOUCH_KIND_PROMOTION &&
+	    permit->kind != VOUCH_KIND_SITE_CEDE &&
+	    permit->kind != VOUCH_KIND_SITE_YIELD)
 		vouch__testimony_claimed(context, grant->epoch, deadline);
 	return VOUCH_OK;
 }

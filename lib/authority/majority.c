@@ -263,17 +263,6 @@ static enum vouch_error_code nodes_read(struct waiting *it, uint64_t epoch)
 		       : VOUCH_OK;
 }
 
-/* Without the evidence of a decision, the members' own reports must do. */
-static void journals_suppose(struct waiting *it)
-{
-	VOUCH_LOCAL(struct vouch_testimony, testimony);
-
-	for (uint32_t i = 0; i < it->nodes.facts.count; i++) {
-		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
-		it->facts.storage.members[i].is_intact = testimony->journal;
-	}
-}
-
 /* A member that has joined, and publishes nothing or cannot open its journal,
  * may be a witness again later, without this grant. */
 static void blank_members_find(struct waiting *it)
@@ -388,7 +377,7 @@ static enum vouch_error_code failure_report(const struct waiting *it)
 	return minority_report(it, VOUCH_E_BUSY, VOUCH_NEEDS_WITNESSES);
 }
 
-static enum vouch_error_code reports_await(struct waiting *it, int is_decided)
+static enum vouch_error_code reports_await(struct waiting *it)
 {
 	const struct vouch_deadline patience = vouch__deadline_within(
 		it->deadline,
@@ -402,8 +391,6 @@ static enum vouch_error_code reports_await(struct waiting *it, int is_decided)
 	if (judge(it))
 		return VOUCH_OK;
 	VOUCH_TRY(nodes_read(it, it->claim.epoch - (it->claim.amendment == 0)));
-	if (!is_decided)
-		journals_suppose(it);
 	blank_members_find(it);
 	while (!judge(it) && awaited_find(it) &&
 	       is_possible(it->context->config, it->lists, &it->facts) &&
@@ -427,10 +414,7 @@ vouch__majority_await(struct vouch_context *context,
 	it->error = error;
 	it->deadline = deadline;
 	it->lists = &grant->lists;
-	if (decided)
-		it->facts = *decided;
-	else
-		it->facts.basis.settled = grant->epoch - 1;
+	it->facts = *decided;
 	vouch__grant_identify(grant, &it->claim);
 	for (uint32_t i = 0; i < context->config->member_count; i++)
 		if (strcmp(name_of(it, i), context->config->node) == 0)
@@ -438,7 +422,7 @@ vouch__majority_await(struct vouch_context *context,
 				VOUCH_JOURNAL_CONFIRMS;
 	if (judge(it) == VOUCH_DURABLE_TWO_MEMBERS)
 		return VOUCH_OK;
-	VOUCH_TRY(reports_await(it, decided != NULL));
+	VOUCH_TRY(reports_await(it));
 	if (judge(it) == VOUCH_NOT_DURABLE) {
 		probes_request(it);
 		return failure_report(it);
@@ -452,6 +436,17 @@ vouch__majority_await(struct vouch_context *context,
 }
 
 /* --- the check before a command changes anything -------------------------- */
+
+/* The members' own reports only predict the majority, and permit nothing. */
+static void journals_suppose(struct waiting *it)
+{
+	VOUCH_LOCAL(struct vouch_testimony, testimony);
+
+	for (uint32_t i = 0; i < it->nodes.facts.count; i++) {
+		vouch__testimony_of(&it->attributes, name_of(it, i), testimony);
+		it->facts.storage.members[i].is_intact = testimony->journal;
+	}
+}
 
 enum vouch_error_code vouch__majority_check(struct vouch_context *context,
 					    enum vouch_majority_need need,

@@ -58,10 +58,8 @@ VOUCH_MUST_CHECK enum vouch_error_code vouch__member_lists_choose(
 	struct vouch_cluster_grant *grant, struct vouch_error *error);
 
 /* Returns VOUCH_E_BUSY if the grant or its amendment is not durable in time.
- * It leaves half of the time to the caller. `decided` is NULL for the grant of
- * a site, whose evidence has no members. Without a cluster manager, it
- * succeeds.
- */
+ * It leaves half of the time to the caller. Without a cluster manager, it
+ * succeeds. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__majority_await(struct vouch_context *context,
 		      const struct vouch_majority_facts *decided,

@@ -101,9 +101,11 @@ vouch__site_move_step(const struct vouch_sites_facts *facts,
 
 /* Returns true if this site has sealed its WAL, and knows of no successor. */
 int vouch__site_seal_is_open(const struct vouch_sites_facts *facts);
-/* Only such a node may offer the seal in the CIB, which can be an older one. */
-int vouch__site_knows_last_primary(const struct vouch_sites_facts *facts);
 /* The same of the other site, as far as this site's records show. */
 int vouch__site_seal_is_due(const struct vouch_sites_facts *facts);
+/* Only such a node may offer the seal in the CIB, which can be an older one. */
+int vouch__site_knows_last_primary(const struct vouch_sites_facts *facts);
+/* Returns true if this node of a standby site becomes a verified member. */
+int vouch__site_is_verified(const struct vouch_sites_facts *facts);
 
 #endif

@@ -20,6 +20,14 @@ int vouch__site_knows_last_primary(const struct vouch_sites_facts *facts)
 	       facts->newer == VOUCH_NO_NODE && vouch__site_remembers(facts);
 }
 
+/* After a restart without a member, the first verified node would end the first
+ * exception to the fault budget. A primary verifies the other nodes too. */
+int vouch__site_is_verified(const struct vouch_sites_facts *facts)
+{
+	return vouch__site_knows_last_primary(facts) &&
+	       vouch__site_sees_primary(facts);
+}
+
 int vouch__site_seal_is_due(const struct vouch_sites_facts *facts)
 {
 	const struct vouch_site_state *own = &facts->own,

@@ -126,28 +126,106 @@ static void a_primary_of_another_branch_pauses_this_node(void **state)
 	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_TRUST);
 }
 
-static void a_site_without_witnesses_reports_nothing(void **state)
-{
-	const struct vouch_node_witness kept = { .journal = VOUCH_YES };
-	const struct vouch_node_witness later = { .journal = VOUCH_YES,
-						  .uninterrupted = VOUCH_YES,
-						  .epoch = 2 };
-	const struct vouch_node_witness reinstalled = { .journal = VOUCH_NO };
+static const struct vouch_node_witness verified = { .journal = VOUCH_YES,
+						    .uninterrupted =
+							    VOUCH_YES };
+static const struct vouch_node_witness restarted = { .journal = VOUCH_YES,
+						     .uninterrupted =
+							     VOUCH_NO };
+static const struct vouch_node_witness reinstalled = { .journal = VOUCH_NO };
+static struct vouch_site_reports reports;
 
-	(void)state;
+/* A standby site of three members, beside a primary. NULL: the member is
+ * offline. */
+static void members_report(const struct vouch_node_witness *one,
+			   const struct vouch_node_witness *two,
+			   const struct vouch_node_witness *three)
+{
+	const struct vouch_node_witness *const members[] = { one, two, three };
+	VOUCH_LOCAL(struct vouch_evidence, judged);
+
 	notice_make(holds(3, 0, 0));
 	answer.is_writable = 1;
-	assert_int_equal(step_of(JOINED), VOUCH_SITE_TRUST);
-	facts->witnesses = (struct vouch_site_witnesses){ .members = 3 };
-	vouch__site_witness_add(&facts->witnesses, &kept, 1);
-	vouch__site_witness_add(&facts->witnesses, &later, 1);
+	(void)step_of(JOINED);
+	reports = (struct vouch_site_reports){ .count = 3 };
+	judged->manager = VOUCH_MANAGER_PACEMAKER;
+	judged->claim.kind = VOUCH_KIND_PROMOTION;
+	judged->witnesses.count = 3;
+	judged->node_count = 4;
+	strcpy(judged->nodes[3].name, VOUCH_SITE_HOLDER "a");
+	for (int i = 0; i < 3; i++) {
+		reports.is_online[i] = members[i] != NULL;
+		judged->nodes[i].online = members[i] ? VOUCH_YES : VOUCH_NO;
+		if (members[i])
+			reports.nodes[i] = *members[i];
+		judged->witnesses.nodes[i] = reports.nodes[i];
+	}
+	if (vouch__site_verified_mark(&reports))
+		vouch__site_journals_judge(&reports, judged);
+	vouch__site_witnesses_set(facts, &reports);
+}
+
+static int remembers_alone(void)
+{
+	return vouch__site_remembers_alone(facts, &reports);
+}
+
+static void a_site_without_witnesses_reports_nothing(void **state)
+{
+	(void)state;
+	members_report(&restarted, &reinstalled, NULL);
 	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_STAY);
 	assert_false(vouch__site_may_echo(facts, 0));
 	assert_false(vouch__site_knows_last_primary(facts));
-	vouch__site_witness_add(&facts->witnesses, &reinstalled, 1);
+	members_report(&restarted, &reinstalled, &reinstalled);
+	assert_int_equal(vouch__site_step(facts), VOUCH_SITE_TRUST);
 	assert_true(vouch__site_may_echo(facts, 0));
+	assert_false(remembers_alone());
+}
+
+static void a_restarted_member_counts_as_the_kernel_judges_it(void **state)
+{
+	(void)state;
+	members_report(&verified, &restarted, NULL);
+	assert_false(reports.is_intact[1]);
+	assert_false(remembers_alone());
+	members_report(&verified, &restarted, &restarted);
+	assert_int_equal(facts->witnesses.count, 3);
+	assert_true(remembers_alone());
+	members_report(&restarted, &restarted, NULL);
+	assert_true(remembers_alone());
+	members_report(&verified, &verified, NULL);
+	assert_true(remembers_alone());
+}
+
+static void only_a_primary_verifies_a_standby_site(void **state)
+{
+	(void)state;
+	members_report(&verified, &restarted, NULL);
+	assert_true(vouch__site_is_verified(facts));
+	members_report(&restarted, &restarted, NULL);
+	assert_true(vouch__site_is_verified(facts));
 	facts->peers[0].writable = VOUCH_NO;
-	assert_false(vouch__site_may_echo(facts, 0));
+	assert_true(vouch__site_knows_last_primary(facts));
+	assert_false(vouch__site_is_verified(facts));
+}
+
+static void a_later_grant_refutes_every_witness(void **state)
+{
+	struct vouch_node_witness later = restarted;
+
+	(void)state;
+	later.epoch = JOINED.epoch;
+	members_report(&verified, &restarted, &later);
+	assert_true(remembers_alone());
+	later.epoch++;
+	members_report(&verified, &restarted, &later);
+	assert_false(remembers_alone());
+	/* A void claim has used the same number. */
+	facts->own = holds(later.epoch, 0, 0);
+	assert_true(remembers_alone());
+	facts->own.held--;
+	assert_false(remembers_alone());
 }
 
 static void zero_members_prove_nothing(void **state)
@@ -357,6 +435,10 @@ int main(void)
 		cmocka_unit_test(numbers_do_not_order_two_branches),
 		cmocka_unit_test(a_primary_of_another_branch_pauses_this_node),
 		cmocka_unit_test(a_site_without_witnesses_reports_nothing),
+		cmocka_unit_test(
+			a_restarted_member_counts_as_the_kernel_judges_it),
+		cmocka_unit_test(only_a_primary_verifies_a_standby_site),
+		cmocka_unit_test(a_later_grant_refutes_every_witness),
 		cmocka_unit_test(zero_members_prove_nothing),
 		cmocka_unit_test(
 			a_removed_site_that_rejects_the_login_is_not_off),

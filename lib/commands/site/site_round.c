@@ -451,10 +451,11 @@ static void members_keep(struct site_run *it)
 		site_log(error.text);
 }
 
-/* No primary makes the nodes of a standby site witnesses. */
+/* A node of a standby site is verified by the other site's primary. */
 static void witness_become(struct site_run *it)
 {
-	if (!vouch__site_knows_last_primary(&it->view.facts))
+	if (it->view.reports.nodes[it->view.here].uninterrupted == VOUCH_YES ||
+	    !vouch__site_is_verified(&it->view.facts))
 		return;
 	vouch__testimony_claimed(&it->context, it->view.standing.last.epoch,
 				 site_soon());
@@ -482,7 +483,7 @@ static void seen_keep(struct site_run *it)
 	     vouch__records_follow(it->context.journal, &view->standing.last, 1,
 				   &error) != VOUCH_OK))
 		site_log(error.text);
-	else if (site_follows(view) && !view->is_witness)
+	else if (site_follows(view))
 		witness_become(it);
 	if (view->facts.newer != VOUCH_NO_NODE &&
 	    vouch__site_grants_learn(

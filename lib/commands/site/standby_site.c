@@ -257,7 +257,7 @@ static enum vouch_error_code readiness_check(struct site_run *it)
 
 	VOUCH_TRY(log_check(it));
 	both.config = &it->view.both;
-	if (!vouch__site_remembers(&it->view.facts))
+	if (!vouch__site_remembers_alone(&it->view.facts, &it->view.reports))
 		return site_refuse(it,
 				   "site %s may have forgotten a promotion "
 				   "(P6-S1). Start Pacemaker on all its nodes",
@@ -315,8 +315,13 @@ static void cession_keep(struct site_run *it)
  * and after the members' receipts (P6-A1). */
 static enum vouch_error_code cession_confirm(struct site_run *it)
 {
+	VOUCH_LOCAL(struct vouch_majority_facts, judged);
 	const uint64_t epoch = it->view.standing.last.epoch;
 
+	judged->basis.settled = epoch - 1;
+	for (uint32_t i = 0; i < it->view.own_count; i++)
+		if (it->view.reports.is_intact[i])
+			judged->storage.members[i].is_intact = VOUCH_YES;
 	VOUCH_TRY(vouch__records_follow(
 		it->context.journal, &it->view.standing.last, 1, &it->error));
 	if (it->view.seen.confirmed == epoch)
@@ -324,7 +329,7 @@ static enum vouch_error_code cession_confirm(struct site_run *it)
 	VOUCH_TRY(cession_put_back(it));
 	VOUCH_TRY(vouch__receipts_await(&it->context, VOUCH_NO_MEMBERS,
 					site_soon(), &it->error));
-	VOUCH_TRY(vouch__majority_await(&it->context, NULL,
+	VOUCH_TRY(vouch__majority_await(&it->context, judged,
 					&it->view.standing.last, site_soon(),
 					&it->error));
 	it->view.seen.confirmed = epoch;

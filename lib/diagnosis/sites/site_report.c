@@ -316,7 +316,7 @@ static void forgetful_describe(const struct site_view *view,
 			    "an offline or reinstalled node of this site may "
 			    "have been the primary, so the sites cannot agree "
 			    "on the next primary.");
-	if (view->witnesses.online < view->own_count)
+	if (view->facts.witnesses.online < view->own_count)
 		vouch__summary_also(summary, FROM,
 				    "Start Pacemaker on all nodes of site %s.",
 				    view->sites.own);

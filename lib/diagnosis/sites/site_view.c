@@ -6,7 +6,6 @@
 #include "authority/site_handover.h"
 #include "engines/postgresql/unprivileged.h"
 #include "evidence/collect.h"
-#include "kernel/intact.h"
 #include "records/peers/testimony.h"
 #include "records/sites/site_state.h"
 #include "storage/state_file.h"
@@ -194,15 +193,9 @@ static void doubt_read(struct vouch_context *context, struct site_view *view)
 		view->doubted = generation.doubted;
 }
 
-/* The arrays are in the order of the site's members. */
-struct testimonies {
-	uint8_t is_online[VOUCH_NODES_MAX];
-	struct vouch_node_witness nodes[VOUCH_NODES_MAX];
-};
-
 static void testimony_add(const struct vouch_config *config, const char *node,
 			  const struct vouch_testimony *testimony,
-			  struct testimonies *all)
+			  struct vouch_site_reports *all)
 {
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		if (strcmp(config->members[i].name, node) != 0)
@@ -217,81 +210,65 @@ static void testimony_add(const struct vouch_config *config, const char *node,
 	vouch__announcement_add(config, &testimony->announcement, all->nodes);
 }
 
-/* A member that was rolled back still reports that it has every grant. So the
- * kernel judges each journal, as it does for a promotion (P6-S1). */
-static void journals_judge(struct vouch_context *context,
-			   struct vouch_deadline deadline,
-			   struct testimonies *all)
+/* The epochs of an abandoned history or of a former setup refute nothing. */
+static int is_of_other_history(const struct vouch_testimony *testimony,
+			       uint64_t own)
 {
-	VOUCH_LOCAL(struct vouch_evidence, evidence);
-	const struct vouch_request request = { .id = "site" };
-	const int is_collected =
-		vouch__collect(context, &request, NULL, 0, deadline, evidence,
-			       VOUCH_IGNORED) == VOUCH_OK;
+	const struct vouch_history *its = &testimony->grants[0].history;
 
-	for (uint8_t i = 0; i < context->config->member_count; i++)
-		if (!is_collected || !vouch__journal_is_intact(evidence, i))
-			all->nodes[i].journal = VOUCH_NO;
+	return own != 0 && its->id != 0 && its->id != own &&
+	       its->abandoned[0] != own;
 }
 
-/* Reads what the online members testify. Returns true if this node is an
- * uninterrupted witness, which needs no other node. */
-static int witnesses_read(struct vouch_context *context,
-			  struct vouch_deadline deadline,
-			  struct testimonies *all)
+/* Whatever cannot be read testifies to nothing. */
+static void testimonies_read(struct vouch_context *context,
+			     struct vouch_deadline deadline,
+			     struct vouch_site_reports *all)
 {
 	VOUCH_LOCAL_ARRAY(struct vouch_cluster_node, nodes, VOUCH_NODES_MAX);
 	VOUCH_LOCAL(struct vouch_notes_told, notes);
 	VOUCH_LOCAL(struct vouch_testimony, testimony);
 	const struct vouch_config *config = context->config;
 	uint32_t count = VOUCH_NODES_MAX;
-	int is_restart = 1;
+	uint64_t history;
 
-	/* Whatever cannot be read testifies to nothing. */
 	if (!context->cluster ||
 	    vouch__testimony_full(context, deadline, testimony,
 				  VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
+		return;
 	testimony_add(config, config->node, testimony, all);
-	if (testimony->uninterrupted == VOUCH_YES)
-		return 1;
+	history = testimony->grants[0].history.id;
 	if (context->cluster_ops->nodes_observe(context->cluster, deadline,
 						nodes, &count,
 						VOUCH_IGNORED) != VOUCH_OK ||
 	    context->cluster_ops->notes_observe(context->cluster, deadline,
 						notes,
 						VOUCH_IGNORED) != VOUCH_OK)
-		return 0;
+		return;
 	VOUCH_EACH (node, nodes, count) {
 		if (node->online != VOUCH_YES ||
-		    strcmp(node->name, config->node) == 0 ||
-		    !vouch__config_member(config, node->name))
+		    strcmp(node->name, config->node) == 0)
 			continue;
 		vouch__testimony_of(notes, node->name, testimony);
-		testimony_add(config, node->name, testimony, all);
-		is_restart &= testimony->uninterrupted != VOUCH_YES;
+		if (is_of_other_history(testimony, history))
+			memset(testimony, 0, sizeof(*testimony));
+		if (vouch__config_member(config, node->name))
+			testimony_add(config, node->name, testimony, all);
 	}
-	if (is_restart)
-		journals_judge(context, deadline, all);
-	return 0;
 }
 
-static void witnesses_count(const struct testimonies *all,
-			    struct site_view *view)
+/* A member that was rolled back still reports that it has every grant. So the
+ * kernel judges each journal, as it does for a promotion (P6-S1). */
+static void journals_judge(struct vouch_context *context,
+			   struct vouch_deadline deadline,
+			   struct vouch_site_reports *all)
 {
-	const uint64_t epoch = view->standing.epoch;
+	VOUCH_LOCAL(struct vouch_evidence, evidence);
+	const struct vouch_request request = { .id = "site" };
 
-	memset(&view->witnesses, 0, sizeof(view->witnesses));
-	for (uint32_t i = 0; i < VOUCH_NODES_MAX; i++) {
-		const struct vouch_node_witness *node = &all->nodes[i];
-		const uint32_t before = view->witnesses.count;
-
-		if (all->is_online[i])
-			vouch__site_witness_add(&view->witnesses, node, epoch);
-		if (view->witnesses.count == before && node->announced != 0 &&
-		    node->announced >= epoch)
-			view->witnesses.announcers++;
-	}
+	if (vouch__collect(context, &request, NULL, 0, deadline, evidence,
+			   VOUCH_IGNORED) == VOUCH_OK)
+		vouch__site_journals_judge(all, evidence);
 }
 
 /* The witnesses come first: the CIB must be no older than their testimony. */
@@ -300,13 +277,13 @@ enum vouch_error_code site_view_finish(struct vouch_context *context,
 				       struct site_view *view,
 				       struct vouch_error *error)
 {
-	struct testimonies all = { 0 };
-	const int is_witness = witnesses_read(context, deadline, &all);
-	const enum vouch_error_code code =
-		vouch__site_standing(context, deadline, &view->standing, error);
+	enum vouch_error_code code;
 
-	view->is_witness = is_witness;
-	witnesses_count(&all, view);
+	view->reports = (struct vouch_site_reports){ .count = view->own_count };
+	testimonies_read(context, deadline, &view->reports);
+	if (vouch__site_verified_mark(&view->reports))
+		journals_judge(context, deadline, &view->reports);
+	code = vouch__site_standing(context, deadline, &view->standing, error);
 	doubt_read(context, view);
 	site_view_facts(view);
 	return code;
@@ -329,8 +306,6 @@ void site_view_facts(struct site_view *view)
 	const struct vouch_site_answer *here = &view->answers[view->here];
 
 	vouch__site_facts_read(&view->both, &view->standing, &view->facts);
-	view->facts.witnesses = view->witnesses;
-	view->facts.witnesses.members = view->own_count;
 	for (uint32_t i = 0; i < view->own_count; i++)
 		vouch__site_neighbour_add(&view->facts, &view->answers[i],
 					  (uint8_t)i, here->position);
@@ -338,6 +313,7 @@ void site_view_facts(struct site_view *view)
 		vouch__site_peer_add(&view->facts, &view->answers[i],
 				     view->both.node,
 				     view->intent ? view->intent : here->run);
+	vouch__site_witnesses_set(&view->facts, &view->reports);
 	vouch__site_doubt_add(&view->facts, view->answers, view->own_count,
 			      view->here, view->doubted, view->generation);
 }

@@ -27,8 +27,7 @@ struct site_view {
 	struct site_seen seen;
 	struct vouch_site_answer answers[VOUCH_NODES_MAX]; /* by both.members */
 	uint64_t doubted, generation;			   /* as in a notice */
-	struct vouch_site_witnesses witnesses;
-	int is_witness; /* this node is an uninterrupted one */
+	struct vouch_site_reports reports;
 	/* Not 0: a notice is fresh only if it echoes this question's id. */
 	uint64_t intent;
 	struct vouch_sites_facts facts; /* of all the above */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* A site's state as its grants and the nodes' notices give it. These functions
  * are pure, and the explorer runs them too. */
+#include "kernel/intact.h"
 #include "kernel/proof/proof_site_order.h"
 #include "records/sites/site_state.h"
 
@@ -270,17 +271,106 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 		facts->condition = VOUCH_STALE;
 }
 
-void vouch__site_witness_add(struct vouch_site_witnesses *witnesses,
-			     const struct vouch_node_witness *reported,
-			     uint64_t epoch)
+/* --- witnesses --- */
+
+static int has_journal(const struct vouch_site_reports *reports, uint32_t i)
 {
-	witnesses->online++;
-	if (reported->journal != VOUCH_YES || reported->epoch > epoch)
-		return;
-	witnesses->count++;
-	if (reported->uninterrupted == VOUCH_YES)
-		witnesses->uninterrupted = VOUCH_YES;
+	return reports->is_online[i] && reports->nodes[i].journal == VOUCH_YES;
 }
+
+/* Of two members, a verified one knows every grant. */
+int vouch__site_verified_mark(struct vouch_site_reports *reports)
+{
+	const uint32_t needed =
+		reports->count <= 2 ? 1 : reports->count / 2 + 1;
+	uint32_t verified = 0, journals = 0;
+
+	for (uint32_t i = 0; i < reports->count; i++) {
+		reports->is_intact[i] =
+			has_journal(reports, i) &&
+			reports->nodes[i].uninterrupted == VOUCH_YES;
+		verified += reports->is_intact[i];
+		journals += (uint32_t)has_journal(reports, i);
+	}
+	return verified < needed && verified < journals;
+}
+
+void vouch__site_journals_judge(struct vouch_site_reports *reports,
+				struct vouch_evidence *evidence)
+{
+	/* As the holder of a hand-over, the other site is one of the nodes. It
+	 * has no journal here, and must not count as an absent member. */
+	for (uint32_t i = reports->count; i < evidence->node_count; i++)
+		if (vouch__starts_with(evidence->nodes[i].name,
+				       VOUCH_SITE_HOLDER)) {
+			evidence->nodes[i].online = VOUCH_YES;
+			evidence->witnesses.nodes[i].journal = VOUCH_NO;
+			evidence->witnesses.nodes[i].uninterrupted = VOUCH_NO;
+		}
+	for (uint8_t i = 0; i < reports->count; i++)
+		if (has_journal(reports, i) &&
+		    vouch__journal_is_intact(evidence, i))
+			reports->is_intact[i] = 1;
+}
+
+int vouch__site_sees_primary(const struct vouch_sites_facts *facts)
+{
+	VOUCH_EACH (peer, facts->peers, facts->peer_count)
+		if (peer->writable == VOUCH_YES &&
+		    peer->role == VOUCH_SITE_HOLDS)
+			return 1;
+	return 0;
+}
+
+/*
+ * One journal with a later grant refutes all witnesses: a power failure may
+ * have taken that grant from the CIB, and a rollback from another journal.
+ *
+ * A verified member may have been suspended and falsely fenced. So it needs
+ * half of the members, as in rule 700, or the other site's primary (P6-S1).
+ */
+void vouch__site_witnesses_set(struct vouch_sites_facts *facts,
+			       const struct vouch_site_reports *reports)
+{
+	struct vouch_site_witnesses found = { .members = reports->count };
+	/* A void claim may have used the number of a forgotten grant. */
+	const uint64_t last = facts->own.role == VOUCH_SITE_HOLDS
+				      ? facts->own.held
+				      : facts->own.epoch;
+	int has_verified = 0, is_refuted = 0;
+
+	for (uint32_t i = 0; i < reports->count; i++) {
+		const struct vouch_node_witness *node = &reports->nodes[i];
+
+		found.online += reports->is_online[i];
+		is_refuted |= node->epoch > last;
+		if (reports->is_intact[i]) {
+			found.count++;
+			has_verified |= node->uninterrupted == VOUCH_YES;
+		} else if (node->announced != 0 &&
+			   node->announced >= facts->own.epoch) {
+			found.announcers++;
+		}
+	}
+	if (is_refuted)
+		found.count = 0;
+	else if (has_verified && (2 * found.count >= found.members ||
+				  vouch__site_sees_primary(facts)))
+		found.uninterrupted = VOUCH_YES;
+	facts->witnesses = found;
+}
+
+int vouch__site_remembers_alone(const struct vouch_sites_facts *facts,
+				const struct vouch_site_reports *reports)
+{
+	struct vouch_sites_facts alone = *facts;
+
+	alone.peer_count = 0;
+	vouch__site_witnesses_set(&alone, reports);
+	return vouch__site_remembers(&alone);
+}
+
+/* --- a removed site --- */
 
 /* A site that has taken over, and has removed this one in turn, rejects the
  * login or has no notice. */

@@ -161,10 +161,30 @@ void vouch__site_doubt_add(struct vouch_sites_facts *facts,
 			   uint32_t count, uint32_t here, uint64_t doubted,
 			   uint64_t generation);
 
-/* Adds an online member of this site, whose records end with that epoch. */
-void vouch__site_witness_add(struct vouch_site_witnesses *witnesses,
-			     const struct vouch_node_witness *reported,
-			     uint64_t epoch);
+/* What this site's members testify, in the order of the configuration. An
+ * offline member has only the announcement that another member reports. */
+struct vouch_site_reports {
+	uint32_t count;
+	uint8_t is_online[VOUCH_NODES_MAX];
+	struct vouch_node_witness nodes[VOUCH_NODES_MAX];
+	uint8_t is_intact[VOUCH_NODES_MAX]; /* its journal */
+};
+
+/* Sets is_intact of the verified members. Returns true if they are too few, and
+ * the kernel may find another journal intact. */
+int vouch__site_verified_mark(struct vouch_site_reports *reports);
+/* Sets is_intact of the other members, by the evidence of a promotion. That
+ * evidence is changed, and is of no use for a decision afterwards. */
+void vouch__site_journals_judge(struct vouch_site_reports *reports,
+				struct vouch_evidence *evidence);
+/* Sets the facts of rule 763. The facts must have their peers. */
+void vouch__site_witnesses_set(struct vouch_sites_facts *facts,
+			       const struct vouch_site_reports *reports);
+/* Returns true if the other site has a primary. */
+int vouch__site_sees_primary(const struct vouch_sites_facts *facts);
+/* Returns true if rule 763 will also hold after that primary has sealed. */
+int vouch__site_remembers_alone(const struct vouch_sites_facts *facts,
+				const struct vouch_site_reports *reports);
 
 /* Has a removed site taken over, or may it be about to? */
 int vouch__site_has_claim(const struct vouch_sites_facts *facts);

@@ -132,6 +132,7 @@ void power_off(struct world *w, struct node *node)
 		node->copy =
 			(struct copy){ site->cib, site->head, site->accepted };
 	node->on = node->sure = node->uninterrupted = 0;
+	node->is_suspended = node->was_suspended = 0;
 	node->run = node->testified = 0;
 	if (is_primary(w, node) || !is_quorate(site))
 		site->primary = NOBODY;
@@ -156,7 +157,10 @@ void power_on(struct world *w, struct node *node)
 {
 	struct site *site = OWN(node);
 
+	if (w->has_rollbacks && !node->on)
+		disk_merge(site, node);
 	node->on = 1;
+	node->is_suspended = 0;
 	if (!(site->keepers >> node->index & 1))
 		return;
 	site->keepers = 0;
@@ -181,8 +185,11 @@ int reinstall(struct world *w, struct node *node, int always)
 	    site->keepers ||
 	    !(always || has_missed(site, one) || has_missed(site, two)))
 		return 0;
-	EACH_NODE (each, site)
+	EACH_NODE (each, site) {
 		power_off(w, each);
+		w->lacks_announcer |=
+			each->announced && each->announcer == node->index;
+	}
 	old = one->copy.cib.generation < two->copy.cib.generation ? one : two;
 	SHOW("site %c is switched off; %s is reinstalled, and starts with %s",
 	     'a' + node->site, NAME(node), NAME(old));
@@ -221,12 +228,14 @@ int promote(struct world *w, struct node *node)
 	grant_add(site, epoch, node->index, VOUCH_GRANT_DONE, "r");
 	site->grants[site->grant_count - 1].follows =
 		last + 1 < epoch ? last : 0;
-	/* The notification after a promotion journals the CIB's grants. */
-	EACH_NODE (witness, site)
-		if (witness->run) {
+	/* The job `grants` journals the CIB's grants, and the notification
+	 * after a promotion verifies a node. */
+	EACH_NODE (witness, site) {
+		if (witness->on)
 			journal_follow(site, witness, site->cib.grants);
+		if (witness->run)
 			witness->is_witness = witness->uninterrupted = 1;
-		}
+	}
 	wal_append(w, site);
 	w->records[site->head].timeline++;
 	w->records[site->head].site = node->site;

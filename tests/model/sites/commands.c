@@ -194,7 +194,9 @@ int site_lost(struct world *w, struct node *node)
 	    !vouch__site_is_disputed(facts) && !vouch__site_is_replaced(facts))
 		return 0;
 	/* The operator does not give up the commits of an offline node. */
-	if (site->keepers && !vouch__site_remembers(facts))
+	if ((site->keepers ||
+	     (w->has_rollbacks && facts->witnesses.online < NODES)) &&
+	    !vouch__site_remembers(facts))
 		return 0;
 	branch = vouch__site_confirm(facts, w->tick);
 	if (!loss_ask(w, node, &view, branch))
@@ -222,7 +224,7 @@ int site_lost(struct world *w, struct node *node)
 static int is_in_sight(struct world *w, const struct node *node)
 {
 	EACH_NODE (far, OTHER(node))
-		if (far->on && (w->is_cut || !far->run))
+		if (far->is_suspended || (far->on && (w->is_cut || !far->run)))
 			return 0;
 	return 1;
 }
@@ -266,12 +268,13 @@ int site_lost_next(struct world *w, struct site *site, int steps)
 {
 	struct command *lost = &site->lost;
 	struct node *node = &site->nodes[lost->node];
-	const struct node *far = OTHER(node)->nodes;
 	int goes_on = is_active(w, node) &&
 		      lost->epoch == standing_of(w, node)->state.epoch;
 
 	if (lost->stage == ASKING) {
-		lost->is_truthful = !far[0].on && !far[1].on && !far[2].on;
+		lost->is_truthful = 1;
+		EACH_NODE (far, OTHER(node))
+			lost->is_truthful &= !far->on && !far->is_suspended;
 		lost->accepts = w->acknowledged;
 		lost->stage = ANSWERED;
 		SHOW("on %s the operator confirms%s", NAME(node),
@@ -285,6 +288,7 @@ int site_lost_next(struct world *w, struct site *site, int steps)
 	    (lost->is_truthful || is_in_sight(w, node)) &&
 	    is_prompt_on_record(site) && lost->head == site->head) {
 		SHOW("on %s the command checks again", NAME(node));
+		announce(w, node);
 		view_take(w, node, &lost->view);
 		notice_put(w, node, &lost->view);
 		/* The command waits for the echoes of its question. */

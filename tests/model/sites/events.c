@@ -11,7 +11,8 @@ static const uint8_t weights[EVENTS] = {
 	[LOST] = 8,	[MOVE] = 2,	   [SEAL] = 3,	     [TAKE] = 3,
 	[NODE_OFF] = 3, [SERVER_STOP] = 2, [CUT] = 1,	     [REFUSE] = 1,
 	[KILL] = 2,	[SLOW_ROUND] = 4,  [CLOCK] = 1,	     [CIB_SAVE] = 1,
-	[CIB_PUSH] = 1, [REMOVE] = 1,	   [REINSTALL] = 4,
+	[CIB_PUSH] = 1, [REMOVE] = 1,	   [REINSTALL] = 4,  [SNAPSHOT] = 2,
+	[REVERT] = 3,	[SUSPEND] = 3,
 };
 
 /* In a hard history, commands and promotions are slow, so that faults happen
@@ -72,8 +73,6 @@ static struct step draw(const void *state, uint64_t *seed)
 	const struct world *w = state;
 	struct step step;
 
-	if (opening_draw(w, seed, &step))
-		return step;
 	do
 		step.kind = (uint8_t)driver_random(seed, EVENTS);
 	while (!(w->enabled >> step.kind & 1) ||
@@ -83,7 +82,7 @@ static struct step draw(const void *state, uint64_t *seed)
 			 ? (uint8_t)driver_random(seed, 5)
 			 : WHOLE;
 	step.c = (uint8_t)driver_random(seed, 4);
-	return w->is_race ? race(w, step, seed) : step;
+	return opening_draw(w, w->is_race ? race(w, step, seed) : step, seed);
 }
 
 static int commit(struct world *w, struct site *site)
@@ -98,7 +97,9 @@ static int commit(struct world *w, struct site *site)
 	return 1;
 }
 
-static int power(struct world *w, struct node *node, int is_site, int on)
+/* `fails`: in a history with rollbacks, the CIB is not written first. */
+static int power(struct world *w, struct node *node, int is_site, int on,
+		 int fails)
 {
 	int changed = 0;
 
@@ -111,6 +112,8 @@ static int power(struct world *w, struct node *node, int is_site, int on)
 		changed = 1;
 		if (on)
 			power_on(w, each);
+		else if (fails && w->has_rollbacks)
+			power_fail(w, each);
 		else
 			power_off(w, each);
 	}
@@ -119,6 +122,8 @@ static int power(struct world *w, struct node *node, int is_site, int on)
 		     on ? "on" : "off");
 	else if (changed)
 		SHOW("%s is switched %s", NAME(node), on ? "on" : "off");
+	if (changed && fails && w->has_rollbacks)
+		SHOW("    (without writing the CIB)");
 	EACH_NODE (each, OWN(node))
 		if (changed && on)
 			server_start(w, each);
@@ -145,8 +150,10 @@ static int slow_round(struct world *w, struct node *node, int steps)
 		node = &w->sites[w->slow_site].nodes[w->slow_node];
 		SHOW("the round on %s goes on", NAME(node));
 		w->slow_node = NOBODY;
-		if (is_active(w, node))
-			round_finish(w, node, &w->slow, steps);
+		if (!is_active(w, node))
+			return 1;
+		reports_read(w, node, &w->slow.reports);
+		round_finish(w, node, &w->slow, steps);
 		return 1;
 	}
 	if (!is_active(w, node) || OWN(node)->lost.stage == CHECKED)
@@ -230,6 +237,8 @@ static int fault(struct world *w, struct node *node, struct step step)
 		     'a' + node->site);
 	} else if (step.kind == CIB_SAVE && site->has_data) {
 		site->older = site->cib;
+		if (w->has_rollbacks)
+			cib_flush(site);
 		SHOW("the CIB of site %c is saved", 'a' + node->site);
 	} else if (step.kind == CIB_PUSH && site->has_data &&
 		   is_quorate(site)) {
@@ -296,12 +305,19 @@ static int happen(struct world *w, struct node *node, struct step step)
 		/* A node stays off for long enough to miss a grant. */
 		if ((w->enabled >> REINSTALL & 1) && is_quorate(OWN(node)))
 			return 0;
-		return power(w, node, 1, 1);
+		return power(w, node, 1, 1, 0);
 	case SITE_OFF:
-		return power(w, node, 1, 0);
+		return power(w, node, 1, 0, step.c == 0);
 	case NODE_ON:
+		return power(w, node, 0, 1, 0);
 	case NODE_OFF:
-		return power(w, node, 0, step.kind == NODE_ON);
+		return power(w, node, 0, 0, step.c == 0);
+	case SNAPSHOT:
+		return snapshot_take(w, node);
+	case REVERT:
+		return revert(w, OWN(node));
+	case SUSPEND:
+		return suspend(w, node);
 	case SERVER_STOP:
 		return server_stop(w, node, step.c & 1);
 	case SLOW_ROUND:
@@ -351,6 +367,8 @@ static int apply(void *state, struct step step)
 	for (int s = 0; s < 2; s++) {
 		struct site *site = &w->sites[s];
 
+		if (w->has_rollbacks)
+			budget_check(w, site);
 		EACH_NODE (node, site)
 			if (site->primary == NOBODY && is_active(w, node) &&
 			    (node->sure || node->listing.state != REMOVED) &&
@@ -373,7 +391,14 @@ static void begin(void *state, uint64_t *seed)
 	if (w->enabled >> CIB_PUSH & 1)
 		w->enabled &= ~(1u << REINSTALL);
 	w->enabled |= (w->enabled >> REINSTALL & 1) << NODE_OFF;
+	w->has_rollbacks = driver_random(seed, 8) == 0;
 	opening_choose(w, seed);
+	if (w->has_rollbacks)
+		w->enabled = (w->enabled | ROLLBACKS | 1u << CIB_SAVE |
+			      1u << NODE_OFF) &
+			     ~(1u << CIB_PUSH | 1u << REINSTALL | 1u << REMOVE);
+	else
+		w->enabled &= ~ROLLBACKS;
 	w->kept = (uint8_t)driver_random(seed, 2);
 	w->is_hard = (w->enabled >> CIB_PUSH & 1) && driver_random(seed, 2);
 	w->is_race = w->is_hard && driver_random(seed, 2);
@@ -399,7 +424,7 @@ static void begin(void *state, uint64_t *seed)
 		node->journal = node->is_witness = node->uninterrupted = 1;
 		server_start(w, node);
 	}
-	if (driver_random(seed, 8) == 0)
+	if (driver_random(seed, 8) == 0 && !w->has_rollbacks)
 		return;
 	SHOW("a1 is the primary, and site b follows");
 	driver_shows = 0;
@@ -408,6 +433,8 @@ static void begin(void *state, uint64_t *seed)
 	site_join(w, w->sites[1].nodes, 0, WHOLE);
 	for (int s = 0; s < 3; s++)
 		rounds_run(w, &w->sites[s & 1]);
+	cib_flush(&w->sites[0]);
+	cib_flush(&w->sites[1]);
 	driver_shows = shows;
 }
 
@@ -425,6 +452,9 @@ int main(int argc, char **argv)
 		[BUG_REMOVED_UNCHECKED] = "removed-site-unchecked",
 		[BUG_ANY_NODE_REMEMBERS] = "any-node-remembers",
 		[BUG_SEAL_BEFORE_JOURNAL] = "seal-before-the-journal",
+		[BUG_JOURNALS_UNJUDGED] = "journals-unjudged",
+		[BUG_LATER_GRANT_OUTVOTED] = "later-grant-outvoted",
+		[BUG_ONE_VERIFIED_SUFFICES] = "one-verified-suffices",
 		NULL
 	};
 	static const struct model model = { "sites", sizeof(struct world),

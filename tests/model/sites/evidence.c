@@ -5,11 +5,14 @@
 
 #include <string.h>
 
+#include "kernel/proof/proof_majority.h"
 #include "kernel/proof/proof_site.h"
 #include "kernel/rules.h"
 
 static struct vouch_evidence evidence;
 static struct vouch_verdict verdict;
+
+static void promotion_show(struct world *w, struct node *node);
 
 static enum vouch_answer answer_of(int is_so)
 {
@@ -126,33 +129,94 @@ static void answers_show(struct world *w, const struct node *node,
 		facts->sure_nearby = VOUCH_YES;
 }
 
+/* The newest grant in a journal that is not void. */
+static uint64_t journal_epoch(const struct site *site, uint64_t journal)
+{
+	uint64_t epoch = 0;
+
+	for (; journal; journal &= journal - 1) {
+		const struct grant *grant =
+			&site->grants[__builtin_ctzll(journal)];
+
+		if (grant->outcome != VOUCH_GRANT_VOID && grant->epoch > epoch)
+			epoch = grant->epoch;
+	}
+	return epoch;
+}
+
+/* As vouch__announcement_add(). */
+static void announcements_show(const struct site *site,
+			       struct vouch_node_witness *members)
+{
+	for (int i = 0; i < NODES; i++)
+		members[i].announced = 0;
+	for (const struct node *each = site->nodes; each < site->nodes + NODES;
+	     each++)
+		if (each->on &&
+		    each->announced > members[each->announcer].announced)
+			members[each->announcer].announced = each->announced;
+}
+
 /* As site_view_finish(). */
-static void witnesses_show(struct site *site, const struct node *node,
+void reports_read(struct world *w, struct node *node,
+		  struct vouch_site_reports *reports)
+{
+	const struct site *site = OWN(node);
+
+	reports->count = NODES;
+	EACH_NODE (each, OWN(node)) {
+		struct vouch_node_witness *to = &reports->nodes[each->index];
+
+		reports->is_online[each->index] = each->on;
+		to->journal = answer_of(each->on && each->is_witness);
+		to->uninterrupted = answer_of(each->on && each->uninterrupted);
+		/* The standing has the grants of the CIB. */
+		to->epoch = journal_epoch(
+			site, each->on ? each->journal & ~site->cib.grants : 0);
+		if (SEEDED(BUG_LATER_GRANT_OUTVOTED) &&
+		    to->epoch > standing_of(w, node)->state.epoch)
+			*to = (struct vouch_node_witness){ .journal =
+								   VOUCH_NO };
+	}
+	announcements_show(site, reports->nodes);
+	if (!vouch__site_verified_mark(reports))
+		return;
+	promotion_show(w, node);
+	vouch__site_journals_judge(reports, &evidence);
+	evidence.nodes[NOBODY].online = VOUCH_UNKNOWN;
+	evidence.witnesses.nodes[NOBODY] = (struct vouch_node_witness){ 0 };
+	for (int i = 0; SEEDED(BUG_JOURNALS_UNJUDGED) && i < NODES; i++)
+		reports->is_intact[i] = reports->nodes[i].journal == VOUCH_YES;
+}
+
+static void witnesses_show(const struct node *node, const struct view *view,
 			   struct vouch_sites_facts *facts)
 {
-	if (node->uninterrupted || SEEDED(BUG_ANY_NODE_REMEMBERS)) {
+	vouch__site_witnesses_set(facts, &view->reports);
+	if (SEEDED(BUG_ANY_NODE_REMEMBERS) ||
+	    (SEEDED(BUG_ONE_VERIFIED_SUFFICES) && node->uninterrupted))
 		facts->witnesses.uninterrupted = VOUCH_YES;
-		return;
-	}
-	EACH_NODE (each, site) {
-		struct vouch_node_witness reported = {
-			.journal = answer_of(each->is_witness),
-			.uninterrupted = answer_of(each->uninterrupted)
-		};
+}
 
-		for (uint64_t set = each->journal & ~site->cib.grants; set;
-		     set &= set - 1) {
-			const struct grant *grant =
-				&site->grants[__builtin_ctzll(set)];
+/* As vouch__majority_await() for a hand-over. */
+int is_durable(const struct site *site, const struct view *view, uint64_t grant)
+{
+	static struct vouch_storage storage = { .count = NODES };
+	const uint64_t epoch = journal_epoch(site, grant);
 
-			if (grant->outcome != VOUCH_GRANT_VOID &&
-			    grant->epoch > reported.epoch)
-				reported.epoch = grant->epoch;
-		}
-		if (each->on)
-			vouch__site_witness_add(&facts->witnesses, &reported,
-						facts->own.epoch);
+	for (int i = 0; i < NODES; i++) {
+		const struct node *node = &site->nodes[i];
+
+		storage.members[i].is_intact =
+			answer_of(view->reports.is_intact[i]);
+		storage.members[i].journal =
+			!node->on || !(node->journal & grant)
+				? VOUCH_JOURNAL_LACKS
+			: journal_epoch(site, node->journal & ~grant) >= epoch
+				? VOUCH_JOURNAL_OBJECTS
+				: VOUCH_JOURNAL_CONFIRMS;
 	}
+	return vouch__durability_judge(&storage) != VOUCH_NOT_DURABLE;
 }
 
 /* The facts of the next claim. Without a view the other site is not asked. */
@@ -174,10 +238,10 @@ struct vouch_sites_facts *facts_of(struct world *w, struct node *node,
 	    node->heard_added == node->listing.added)
 		facts->other = node->heard;
 	facts->witnesses.members = NODES;
-	if (view)
-		witnesses_show(OWN(node), node, facts);
-	if (view)
+	if (view) {
 		answers_show(w, node, view, facts);
+		witnesses_show(node, view, facts);
+	}
 	return facts;
 }
 
@@ -235,9 +299,7 @@ static void probe_show(const struct world *w, const struct node *node,
 	}
 }
 
-/* Rule 700 is put to the test only while the site has forgotten a grant. */
-static void node_show(const struct node *from, int forgets,
-		      struct vouch_node *to)
+static void node_show(const struct node *from, struct vouch_node *to)
 {
 	strcpy(to->name, NAME(from));
 	to->cluster_id = from->index + 1u;
@@ -254,9 +316,9 @@ static void node_show(const struct node *from, int forgets,
 	evidence.witnesses.nodes[from->index].generation =
 		from->on ? from->generation : 0;
 	evidence.witnesses.nodes[from->index].journal =
-		answer_of(from->on && (!forgets || from->is_witness));
+		from->on ? answer_of(from->is_witness) : VOUCH_UNKNOWN;
 	evidence.witnesses.nodes[from->index].uninterrupted =
-		answer_of(forgets ? from->uninterrupted : from->on);
+		from->on ? answer_of(from->uninterrupted) : VOUCH_UNKNOWN;
 }
 
 static void cluster_show(const struct world *w, const struct node *node,
@@ -279,7 +341,8 @@ static void cluster_show(const struct world *w, const struct node *node,
 	/* vouch__collect_cluster() reads no testimony for a site's claim. */
 	evidence.witnesses.count = kind == VOUCH_KIND_PROMOTION ? NODES : 0;
 	for (int i = 0; i < NODES; i++)
-		node_show(&site->nodes[i], site->keepers, &evidence.nodes[i]);
+		node_show(&site->nodes[i], &evidence.nodes[i]);
+	announcements_show(site, evidence.witnesses.nodes);
 	strcpy(evidence.nodes[NOBODY].name, node_names[node->site][NOBODY]);
 	evidence.grant_count = evidence.contract_count = 0;
 	evidence.admission_count = evidence.assertion_count = 0;
@@ -451,13 +514,18 @@ static void wal_show(struct world *w, struct node *node)
 	}
 }
 
+static void promotion_show(struct world *w, struct node *node)
+{
+	cluster_show(w, node, VOUCH_KIND_PROMOTION);
+	grants_show(w, node);
+	wal_show(w, node);
+}
+
 /* Returns the epoch for which this node would be promoted now, or 0. */
 uint64_t promotion_ask(struct world *w, struct node *node)
 {
 	facts_of(w, node, NULL)->condition =
 		node->listing.state == PAIRED ? VOUCH_PRESENT : VOUCH_ABSENT;
-	cluster_show(w, node, VOUCH_KIND_PROMOTION);
-	grants_show(w, node);
-	wal_show(w, node);
+	promotion_show(w, node);
 	return decide();
 }

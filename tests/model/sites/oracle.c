@@ -162,9 +162,19 @@ static const char *service_check(struct world *w)
 
 static int may_need_operator(struct world *w)
 {
-	return w->is_ambiguous || w->was_pushed || is_sealed_in_vain(w) ||
+	return w->is_ambiguous || w->was_pushed || w->has_lost_cib ||
+	       w->lacks_announcer || is_sealed_in_vain(w) ||
 	       !w->sites[0].has_data || !w->sites[1].has_data ||
 	       w->sites[0].is_removed || w->sites[1].is_removed;
+}
+
+static int has_reused_epoch(const struct site *site)
+{
+	for (int i = 0; i < site->grant_count; i++)
+		for (int j = 0; j < i; j++)
+			if (site->grants[i].epoch == site->grants[j].epoch)
+				return 1;
+	return 0;
 }
 
 void oracle_end(void *state)
@@ -176,6 +186,9 @@ void oracle_end(void *state)
 	w->is_cut = 0;
 	w->slow_node = NOBODY;
 	for (int s = 0; s < 2; s++) {
+		w->is_contradicted |=
+			w->has_lost_cib &&
+			(w->lacks_holder || has_reused_epoch(&w->sites[s]));
 		w->sites[s].lost.stage = NO_COMMAND;
 		w->sites[s].cib.move_epoch = 0;
 		switch_on(w, &w->sites[s]);

@@ -177,6 +177,7 @@ void view_take(struct world *w, struct node *node, struct view *view)
 	for (int s = 0; s < 2; s++)
 		EACH_NODE (each, &w->sites[s])
 			ask(w, node, each, &view->of[s][each->index]);
+	reports_read(w, node, &view->reports);
 }
 
 struct notice *notice_put(struct world *w, struct node *node,
@@ -236,7 +237,7 @@ int follow(struct world *w, struct node *node, const struct view *view,
 	grant = grant_add(OWN(node), epoch, NOBODY, VOUCH_GRANT_OPEN, request);
 	generation_raise(OWN(node), 1);
 	node->journal |= steps > 1 ? grant : 0;
-	if (steps > 1)
+	if (steps > 1 && kind == VOUCH_KIND_SITE_JOIN)
 		node->is_witness = node->uninterrupted = 1;
 	return 1;
 }
@@ -250,6 +251,19 @@ void leave(struct world *w, struct node *node, const struct view *view,
 	SHOW("    %s is demoted, and seals its WAL", NAME(node));
 	primary_seal(w, OWN(node));
 	follow(w, node, NULL, VOUCH_KIND_SITE_CEDE, request, steps - 1);
+}
+
+/* As vouch__record_announce(). Half of the members must store it. */
+void announce(struct world *w, struct node *node)
+{
+	const uint64_t epoch = standing_of(w, node)->state.epoch;
+
+	EACH_NODE (each, OWN(node))
+		if (each->on) {
+			each->announced = epoch;
+			each->announcer = node->index;
+		}
+	w->lacks_announcer |= !node->is_witness;
 }
 
 void takeovers_journal(struct site *site, struct node *node)
@@ -342,6 +356,32 @@ static void put_back(struct world *w, struct node *node,
 		generation_raise(site, 0);
 }
 
+/* As cession_confirm() of a standby site. */
+static int cession_confirm(struct world *w, struct node *node,
+			   const struct view *view)
+{
+	struct site *site = OWN(node);
+	const uint64_t last = standing_of(w, node)->last;
+	uint64_t cession = 0;
+
+	for (int i = 0; i < site->grant_count; i++)
+		if (site->grants[i].epoch == last &&
+		    site->grants[i].holder == NOBODY)
+			cession |=
+				(site->cib.grants | node->journal) & 1ull << i;
+	journal_follow(site, node, cession);
+	if (node->confirmed == last)
+		return 1;
+	put_back(w, node, view);
+	EACH_NODE (each, site)
+		if (each->on)
+			journal_follow(site, each, cession & site->cib.grants);
+	if (!is_durable(site, view, cession))
+		return 0;
+	node->confirmed = last;
+	return 1;
+}
+
 /* Adds this site's seal to the node's notice, if the site has one to give. */
 int seal_add(struct world *w, struct node *node, const struct view *view)
 {
@@ -355,12 +395,8 @@ int seal_add(struct world *w, struct node *node, const struct view *view)
 	    seal.node != facts->holder || !vouch__site_seal_is_open(facts) ||
 	    !vouch__site_knows_last_primary(facts))
 		return 0;
-	for (int i = 0; i < site->grant_count; i++)
-		if (site->grants[i].epoch == standing_of(w, node)->last &&
-		    !SEEDED(BUG_SEAL_BEFORE_JOURNAL))
-			journal_follow(site, node,
-				       site->cib.grants & 1ull << i);
-	put_back(w, node, view);
+	if (!SEEDED(BUG_SEAL_BEFORE_JOURNAL) && !cession_confirm(w, node, view))
+		return 0;
 	node->notice.seal = seal;
 	return 1;
 }
@@ -419,6 +455,7 @@ int take(struct world *w, struct node *node, const struct view *view,
 	if (!branch.since || steps < 1 ||
 	    !vouch__site_request(&branch, 1, request))
 		return 0;
+	announce(w, node);
 	arrive(w, node, request, first, branch.since, steps);
 	if (steps > 2)
 		site->cib.seal =
@@ -454,7 +491,7 @@ static void move_on(struct world *w, struct node *node, const struct view *view,
 	move.has_offer = offer != NULL;
 	if (move.is_wished && facts->own.role == VOUCH_SITE_FOLLOWS &&
 	    facts->other.role == VOUCH_SITE_HOLDS &&
-	    vouch__site_remembers(facts) &&
+	    vouch__site_remembers_alone(facts, &view->reports) &&
 	    vouch__site_supersedes(&facts->other, &facts->own) &&
 	    wal_contains(w, OTHER(node)->head, OWN(node)->head))
 		notice->ready_for = facts->other.epoch;
@@ -605,7 +642,7 @@ void round_finish(struct world *w, struct node *node, const struct view *view,
 	facts = facts_of(w, node, view);
 	newer = facts->newer;
 	if (site->primary != NOBODY || (facts->own.role == VOUCH_SITE_FOLLOWS &&
-					vouch__site_knows_last_primary(facts)))
+					vouch__site_is_verified(facts)))
 		node->is_witness = node->uninterrupted = 1;
 	if (newer != VOUCH_NO_NODE)
 		grants_learn(w, node, &site->nodes[newer]);

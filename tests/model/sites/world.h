@@ -40,8 +40,13 @@ enum event {
 	CIB_PUSH,
 	REMOVE,
 	REINSTALL,
+	SNAPSHOT,
+	REVERT,
+	SUSPEND,
 	EVENTS
 };
+
+#define ROLLBACKS (1u << SNAPSHOT | 1u << REVERT | 1u << SUSPEND)
 
 enum bug {
 	BUG_FOLLOWS_NEVER_LED,
@@ -55,6 +60,9 @@ enum bug {
 	BUG_REMOVED_UNCHECKED,
 	BUG_ANY_NODE_REMEMBERS,
 	BUG_SEAL_BEFORE_JOURNAL,
+	BUG_JOURNALS_UNJUDGED,
+	BUG_LATER_GRANT_OUTVOTED,
+	BUG_ONE_VERIFIED_SUFFICES,
 };
 
 /* A WAL record, with what the WAL up to it contains. */
@@ -93,6 +101,7 @@ struct cib {
 	uint8_t begun; /* the first generation with that prompt */
 	uint8_t since;
 	uint8_t generation, doubted; /* the record vouch-generation */
+	uint16_t at;		     /* the last tick at which it had quorum */
 };
 
 /* What is used of struct vouch_site_notice. */
@@ -114,6 +123,7 @@ struct view {
 		uint64_t run;
 		struct notice notice;
 	} of[2][NODES];
+	struct vouch_site_reports reports;
 	uint64_t intent; /* what a fresh notice echoes, if not the run */
 	uint8_t doubted; /* with an intent: at the last check of the command */
 };
@@ -136,11 +146,15 @@ struct node {
 	uint64_t run; /* the start of its server; 0: none runs */
 	int64_t clock;
 	uint8_t uninterrupted;
-	uint64_t testified; /* the grants that its last monitor published */
+	uint8_t is_suspended; /* it is off, but was falsely fenced */
+	uint64_t testified;   /* the grants that its last monitor published */
 	/* On its disk. */
 	struct copy copy; /* from when it went off */
 	uint8_t is_witness;
 	uint64_t journal, wal_epoch;
+	uint64_t announced; /* the epoch of an announcement ... */
+	uint8_t announcer;  /* ... and its node */
+	uint64_t confirmed; /* the hand-over whose majority it has seen */
 	struct seal seal;
 	struct listing listing;
 	struct vouch_site_state heard;
@@ -149,6 +163,8 @@ struct node {
 	/* For the oracle: what this node has learned about the other site. */
 	uint64_t reported_epoch;
 	uint8_t reported_confirmations;
+	uint8_t is_reverted;   /* and not verified since */
+	uint8_t was_suspended; /* since its last boot */
 	/* The last result of standing_of(), and what it was made from. */
 	struct standing standing;
 	uint64_t standing_key[3];
@@ -176,6 +192,8 @@ struct site {
 	struct command lost;
 	uint8_t keepers; /* one bit for each offline node with a newer CIB */
 	struct grant grants[GRANTS];
+	struct node snapshot;
+	uint8_t has_snapshot;
 	/* For the oracle: the commits that this site's WAL may lack. */
 	uint64_t accepted;
 	uint64_t taken; /* the epoch of a confirmation since its removal */
@@ -195,8 +213,11 @@ struct world {
 	uint8_t kept;	  /* the site that an operator prefers in the end */
 	uint8_t is_hard;  /* see weight_of() */
 	uint8_t is_race;  /* see race() */
+	uint8_t has_rollbacks;
 	uint8_t opening, opened; /* see openings.c */
-	uint8_t is_ambiguous, was_pushed, is_contradicted;
+	uint8_t is_ambiguous, was_pushed, has_lost_cib, is_contradicted;
+	uint8_t lacks_announcer; /* it has lost its records */
+	uint8_t lacks_holder; /* a rollback has erased a node's own take-over */
 };
 
 #define OWN(n) (&w->sites[(n)->site])
@@ -226,7 +247,20 @@ void power_on(struct world *w, struct node *node);
 int reinstall(struct world *w, struct node *node, int always);
 int promote(struct world *w, struct node *node);
 
+/* rollbacks.c: each node has its own disk. */
+void disk_merge(struct site *site, const struct node *node);
+void cib_flush(struct site *site);
+void power_fail(struct world *w, struct node *node);
+int snapshot_take(struct world *w, struct node *node);
+int revert(struct world *w, struct site *site);
+int suspend(struct world *w, struct node *node);
+void budget_check(struct world *w, struct site *site);
+
 /* evidence.c: the real kernel. */
+void reports_read(struct world *w, struct node *node,
+		  struct vouch_site_reports *reports);
+int is_durable(const struct site *site, const struct view *view,
+	       uint64_t grant);
 const struct standing *standing_of(struct world *w, struct node *node);
 struct vouch_sites_facts *facts_of(struct world *w, struct node *node,
 				   const struct view *view);
@@ -244,6 +278,7 @@ void branch_keep(struct world *w, struct node *node,
 void branch_share(struct world *w, struct node *node);
 void removed_check(struct world *w, struct node *node);
 int is_revived(const struct site *site);
+void announce(struct world *w, struct node *node);
 void takeovers_journal(struct site *site, struct node *node);
 void prompt_remove(struct site *site, struct node *node);
 void view_take(struct world *w, struct node *node, struct view *view);
@@ -279,7 +314,8 @@ int stream(struct world *w, struct node *node, int how);
 /* openings.c: the first events of some histories. */
 enum { OF_OPENING = 4 }; /* a bit in step.c */
 void opening_choose(struct world *w, uint64_t *seed);
-int opening_draw(const struct world *w, uint64_t *seed, struct step *step);
+struct step opening_draw(const struct world *w, struct step random,
+			 uint64_t *seed);
 
 /* earlier.c: former rules, as seeded bugs. */
 int earlier_is_replaced(struct world *w, struct node *node,
