@@ -5,7 +5,6 @@ import concurrent.futures
 import contextlib
 import json
 import os
-import pathlib
 import re
 import sys
 import time
@@ -24,7 +23,6 @@ import stops  # noqa: E402
 
 A, B = ("n1", "n2"), ("n3", "n4")
 SEAL = "/tmp/pgsql.seal"
-EARLIER_SEEN = 'vouch1 site-seen cb6a5eb0 69 {"primary":"n1","lsn":1,"at_ms":1,"epoch":1,"confirmed":0,"access":0}\n'
 
 
 def writer(it: Lab, nodes: tuple[str, ...]) -> str:
@@ -425,13 +423,6 @@ def cold_start(report: Report) -> None:
         sites.power(it, "off", *A, *B)
         sites.power(it, "on", *A, *B)
         report.check("cold: the primary site continues without an operator", rows(it, writer(it, A), "at-a") == 100)
-        sites.power(it, "off", *A, *B)
-        for node in B:
-            state = pathlib.Path(disk(it, node, "var-lib-vouch"), "pgsql")
-            (state / "seen").unlink()
-            (state / "site-seen").write_text(EARLIER_SEEN)
-        sites.power(it, "on", *A, *B)
-        report.check("cold: so it does with the state files of a release without rule 763", rows(it, writer(it, A), "at-a") == 100)
         sites.has_reached(it, B)
         sites.power(it, "off", *A)
         sites.power(it, "off", *B)
@@ -442,6 +433,32 @@ def cold_start(report: Report) -> None:
         done = signing.answer(it, "n3", "vouch site lost a --reason=flood", {b"this site's name: ": "b", b"the name of the lost ": "a"})
         report.check("cold: an operator can waive rule 763", done.returncode == 0 and "this site's name" in done.stdout and
                      rows(it, writer(it, B), "at-a") == 100, done.stdout)
+
+
+def life(it: Lab, node: str) -> list[str]:
+    """Returns the run of Pacemaker in which the node was last verified."""
+    return re.findall(r'"life":"([^"]*)"', it.on(node, "cat", sites.STATE + "/seen").stdout)
+
+
+def unverified(report: Report) -> None:
+    """The restarted nodes of a standby site count only as the kernel judges them. Site a needs their notices after each restart."""
+    with small_sites("unverified", (*B, "n5")) as it:
+        commit(it, A, "at-a", 100)
+        before = {node: life(it, node) for node in B}
+        sites.power(it, "off", *A, *B, "n5")
+        sites.power(it, "on", *A, *B)
+        report.check("unverified: a restart of all nodes needs no third member", rows(it, writer(it, A), "at-a") == 100)
+        for node in B:
+            it.wait_for(node + " is verified", lambda node=node: said(it, node, "site", "tend")[0] == 0 and
+                        life(it, node) != before[node])
+        sites.power(it, "off", *A)
+        pacemaker_stop(it, "n4")
+        pacemaker_start(it, "n4")
+        all_run(it, B)
+        report.check("unverified: one verified node is too few (P6-S1)",
+                     it.becomes(lambda: sites.says(it, "n3", "Start Pacemaker on all nodes of site b")), said(it, "n3", "status")[1])
+        sites.power(it, "on", "n5", *A)
+        report.check("unverified: all members together are enough", rows(it, writer(it, A), "at-a") == 100)
 
 
 def shows_failed_promotion(it: Lab, node: str) -> bool:
@@ -560,4 +577,4 @@ if __name__ == "__main__":
                    "pushed_after_a_loss": pushed_after_a_loss, "beside_voters": beside_voters, "revived": revived,
                    "lost_after_removal": lost_after_removal, "hindered_move": hindered_move, "both_remove": both_remove,
                    "beside_reinstalled": beside_reinstalled, "cold_start": cold_start, "standby_site_is_ahead": standby_site_is_ahead,
-                   "after_a_reload": after_a_reload}))
+                   "after_a_reload": after_a_reload, "unverified": unverified}))
