@@ -279,7 +279,7 @@ OF_HISTORIES = {
 }
 
 # Each of these takes more than a million decisions, so only the campaign searches for them.
-RARE = ("a pushed CIB revives a confirmation",)
+RARE: tuple[str, ...] = ()
 
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {

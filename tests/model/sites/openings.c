@@ -30,6 +30,15 @@ static const struct step forgotten[] = {
 	DO(ROUNDS, A1), END
 };
 
+/* A CIB with an unfinished confirmation is replaced, and then pushed again. The
+ * choice 0 stops at the prompt, or saves the replaced CIB. */
+static const struct step revived[] = {
+	DO(CIB_SAVE, B1), DO(SITE_OFF, A1), { LOST, B1, WHOLE, 0 },
+	DO(LOST_NEXT, B1), DO(LOST_NEXT, B1), KILLED(LOST_NEXT, B1, 1),
+	{ CIB_PUSH, B1, WHOLE, 0 }, DO(SITE_ON, A1), DO(ROUNDS, B1),
+	DO(ROUNDS, B1), DO(ROUNDS, A1), DO(PROMOTE, A1), DO(CIB_PUSH, B1), END
+};
+
 /* A move is requested, and a3 misses the promotion after the seal. */
 #define PROMOTED_AGAIN(absence) \
 	DO(MOVE, B1), DO(ROUND, B1), DO(SERVER_STOP, A1), DO(STREAM, B1), \
@@ -69,6 +78,7 @@ static const struct opening {
 } openings[] = {
 	{ NULL, 0, 0 },
 	{ unjournalled, 1u << CIB_SAVE | 1u << CIB_PUSH, 1u << REINSTALL },
+	{ revived, 1u << CIB_SAVE | 1u << CIB_PUSH, 1u << REINSTALL },
 	{ forgotten, 1u << REINSTALL, 1u << CIB_PUSH },
 	{ resumed_with_seal, ROLLBACKS, 0 },
 	{ outvoted_with_seal, ROLLBACKS, 0 },
