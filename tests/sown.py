@@ -246,9 +246,11 @@ OF_SITES = {
     "a loss is claimed without the record of its prompt": ["--truth", "--bug=claim-without-its-prompt"],
     "a take-over does not raise admin_epoch": ["--truth", "--bug=take-over-keeps-admin-epoch"],
     "a pushed CIB revives a confirmation": ["--truth", "--bug=push-revives-confirmation"],
-    # About one history in 200000 shows it, so the search begins near one.
-    "a seal is offered before its hand-over is journalled": ["--truth", "--bug=seal-before-the-journal", "--seed=1075000"],
+    "a seal is offered before its hand-over is journalled": ["--truth", "--bug=seal-before-the-journal"],
     "a site needs no witnesses": ["--truth", "--bug=any-node-remembers"],
+    "a site believes the journal of a reverted node": ["--truth", "--bug=journals-unjudged"],
+    "two journals outvote a later grant": ["--truth", "--bug=later-grant-outvoted"],
+    "one verified node speaks for its site": ["--truth", "--bug=one-verified-suffices"],
     "a removed site is not checked": ["--truth", "--bug=removed-site-unchecked"],
 }
 
@@ -260,7 +262,7 @@ OF_HISTORIES = {
 }
 
 # Each of these takes more than a million decisions, so only the campaign searches for them.
-RARE = ("a pushed CIB revives a confirmation",)
+RARE: tuple[str, ...] = ()
 
 # What the prover must find: name: (the function that is no longer proven, what the bug is, changes).
 PROVEN: dict[str, tuple[str, str, list[Change]]] = {

@@ -179,10 +179,10 @@ enum vouch_error_code vouch__gate_claim(struct vouch_context *context,
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__record_grant(context->journal, &named, error));
 	/* Any other claim may yet be declared void, and must then not have
-	 * verified a rolled-back node (regression failed-accept-loss). */
+	 * verified a rolled-back node (regression failed-accept-loss). A site
+	 * that yields is verified by the other site's primary. */
 	if (context->cluster && (permit->kind == VOUCH_KIND_ADOPTION ||
-				 permit->kind == VOUCH_KIND_SITE_JOIN ||
-				 permit->kind == VOUCH_KIND_SITE_YIELD))
+				 permit->kind == VOUCH_KIND_SITE_JOIN))
 		vouch__testimony_claimed(context, grant->epoch, deadline);
 	return VOUCH_OK;
 }
