@@ -312,3 +312,16 @@ void schedule_generate(struct schedule *schedule, uint64_t seed,
 		target_draw(step, schedule->node_count);
 	}
 }
+
+void schedule_calls_fail(struct schedule *schedule)
+{
+	VOUCH_EACH (step, schedule->steps, schedule->step_count) {
+		if (step->when != WHEN_AT || step->event->is_operation ||
+		    !sim_chance(30))
+			continue;
+		step->event = event_find("call-fails");
+		step->target.node = NODE_HERE;
+		step->target.value = sim_random(1000);
+		step->lasts_ms = 0;
+	}
+}

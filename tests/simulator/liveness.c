@@ -77,6 +77,7 @@ static int faults_repair(void)
 	const int64_t end = sim_now() + REPAIR_MS;
 
 	sim_trace(SIM_NO_NODE, "* all faults are repaired");
+	last_event_ms = sim_now();
 	MODELS_CALL(heal);
 	while (sim_now() < end)
 		if (cluster_settle(QUIET_MS, REPAIR_MS) &&

@@ -180,6 +180,14 @@ static int process_stall(struct sim_target target)
 	return victim != 0;
 }
 
+/* The value chooses the kind of call, and how many of them succeed first. */
+static int call_fail(struct sim_target target)
+{
+	sim_call_fail(target.node, (enum sim_call)(target.value % SIM_CALLS),
+		      target.value / SIM_CALLS % 8);
+	return sim_node_runs(target.node);
+}
+
 /* --- disks ---------------------------------------------------------------- */
 
 static int disk_break(int node, int error)
@@ -266,6 +274,7 @@ static void machines_heal(void)
 	(void)links_set(~0U, ~0U, 0, 0);
 	for (int node = 0; node < sim_node_count; node++) {
 		sim_disk_fail(node, 0);
+		sim_call_spare(node);
 		sim_node_pause(node, 0);
 		sim_node_power(node, 1);
 		database_restore(node, sim_primary());
@@ -312,6 +321,7 @@ static const struct sim_event events[] = {
 	{ "partition", 8, partition, partition_end, 0 },
 	{ "kill", 25, process_kill, NULL, 0 },
 	{ "stall", 10, process_stall, NULL, 0 },
+	{ "call-fails", 0, call_fail, NULL, 0 },
 	{ "disk-full", 8, disk_full, disk_repair, 0 },
 	{ "disk-error", 10, disk_error, disk_repair, 0 },
 	{ "reinstall", 8, reinstall, NULL, 0 },

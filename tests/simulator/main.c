@@ -28,6 +28,9 @@ static const char usage[] =
 	"  --batch        run each script on the cluster of the first one\n"
 	"  --sweep        run the script with each count of its breakpoint\n"
 	"  --checks       begin each schedule with the event 'checks'\n"
+	"  --ordinary     draw single faults, whose outcome is known\n"
+	"  --thorough     add failing calls, compare all evidence, and end in "
+	"health\n"
 	"  --advice       recover only by the advice of vouch status\n"
 	"  --strict       fail if the operator needs the manual's fallback\n"
 	"  --predict      end with the primary's loss, as vouch status "
@@ -126,6 +129,8 @@ static int options_read(int argc, char **argv)
 		{ "list-mutations", no_argument, &mutations_are_listed, 1 },
 		{ "no-shrink", no_argument, &options.omits_shrinking, 1 },
 		{ "checks", no_argument, &options.checks, 1 },
+		{ "ordinary", no_argument, &is_ordinary, 1 },
+		{ "thorough", no_argument, &is_thorough, 1 },
 		{ "advice", no_argument, &follows_advice, 1 },
 		{ "strict", no_argument, &advice_is_strict, 1 },
 		{ "predict", no_argument, &tests_predictions, 1 },
@@ -152,6 +157,8 @@ static int options_read(int argc, char **argv)
 
 static const char *theme_of(uint64_t seed)
 {
+	if (is_ordinary)
+		return "ordinary";
 	if (schedule_aim_of(seed))
 		return schedule_aim_of(seed);
 	return seed < MODULE_SEEDS ? schedule_theme(seed)
@@ -167,8 +174,12 @@ static void schedule_choose(struct schedule *schedule, uint64_t seed)
 	else
 		schedule_generate(schedule, seed, options.kinds);
 	schedule->seed = seed;
-	if (!options.script && !options.kinds && schedule_aim_of(seed))
+	if (!options.script && is_ordinary)
+		schedule_make_ordinary(schedule);
+	else if (!options.script && !options.kinds && schedule_aim_of(seed))
 		schedule_aim(schedule);
+	if (!options.script && is_thorough)
+		schedule_calls_fail(schedule);
 	if (!options.checks)
 		return;
 	memmove(schedule->steps + 1, schedule->steps,

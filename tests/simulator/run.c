@@ -14,6 +14,7 @@ enum {
 };
 
 const char *dropped_sync = "";
+int64_t last_event_ms;
 
 static const struct schedule *running;
 static struct sim_target targets[STEPS_MAX];
@@ -70,6 +71,7 @@ static void step_undo(int node, intptr_t index)
 	if (faults_have_ended)
 		return;
 	sim_trace(targets[index].node, "* end of %s", event->name);
+	last_event_ms = sim_now();
 	event->undo(targets[index]);
 	clients_commit();
 }
@@ -101,6 +103,7 @@ static void step_take(int index)
 		sim_trace(sim_stop.node, "%s is at %s", action, sim_stop.call);
 	}
 	sim_trace(target->node, "* %s", event ? event->name : step->command);
+	last_event_ms = sim_now();
 	disturbance_add(step, target->node);
 	if (!(event ? event->apply(*target)
 		    : sim_command_run(target->node, step->command))) {
@@ -140,6 +143,9 @@ static void steps_run(void)
 	} else if (running->recovers) {
 		cluster_recover();
 		holds_await();
+		if (is_thorough && clients_are_served(sim_now() - QUIET_MS))
+			(void)event_find("expect-health")
+				->apply((struct sim_target){ .value = 1 });
 	}
 	oracle_finish();
 	primary_report();

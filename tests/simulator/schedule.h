@@ -55,7 +55,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[15];
+extern const struct sim_model *const models[16];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \
@@ -75,6 +75,9 @@ const char *schedule_theme(uint64_t seed);
 /* Appends a step with one of those events. */
 struct step *schedule_step_add(struct schedule *schedule, const char *kinds);
 
+/* Replaces some faults that come at a breakpoint by a single failing call. */
+void schedule_calls_fail(struct schedule *schedule);
+
 /* --- module_schedules.c --- */
 
 void module_schedule_generate(struct schedule *schedule, uint64_t seed,
@@ -87,6 +90,11 @@ const char *module_schedule_theme(uint64_t seed);
 const char *schedule_aim_of(uint64_t seed);
 /* Replaces the first steps of a generated schedule, and keeps its cluster. */
 void schedule_aim(struct schedule *schedule);
+
+/* --- ordinary_schedules.c --- */
+
+/* Replaces the steps of a generated schedule, and keeps its cluster. */
+void schedule_make_ordinary(struct schedule *schedule);
 
 /* --- script.c --- */
 
@@ -110,6 +118,9 @@ int cluster_settle(int quiet_ms, int limit_ms);
 
 /* The kind of write whose sync each schedule omits, or an empty text. */
 extern const char *dropped_sync;
+
+/* When an event has last begun or ended. */
+extern int64_t last_event_ms;
 
 /* Runs the schedule on the cluster as it was set up. */
 struct outcome schedule_run(const struct schedule *schedule, int trace_level);
@@ -137,6 +148,13 @@ int oracle_missing_count(int node);
 /* Repairs all faults. It fails unless a primary returns, or none is provable.
  */
 void cluster_recover(void);
+
+/* --- unattended.c --- */
+
+/* The options --ordinary and --thorough. */
+extern int is_ordinary, is_thorough;
+/* Call this when the cluster is healthy. */
+void health_note(void);
 
 /* --- commands/advice.c --- */
 

@@ -145,5 +145,6 @@ void cluster_set_up(const struct schedule *schedule)
 	if (sim_primary() != 0 || !clients_are_served(sim_now() - 10000))
 		sim_fail("setup", "n1 does not acknowledge commits");
 	invariants_settled();
+	health_note();
 	pg_first_backup = pg_servers[0].data;
 }

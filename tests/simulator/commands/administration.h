@@ -25,6 +25,8 @@ int command_start(int node, const char *format, ...) SIM_PRINTF(2);
 int commands_run(void);
 /* Returns true if the command that was started last has ended with success. */
 int command_has_succeeded(void);
+/* A command has named the standbys of a contract, or has removed a member. */
+extern int commands_have_chosen_members;
 /* Returns the target, or the other node if the target is the primary. */
 int standby_of(struct sim_target target);
 

@@ -14,6 +14,8 @@ int real_cli_main(int argc, char **argv);
 
 enum { ARGUMENTS_MAX = 16, COMMANDS_MAX = 32 };
 
+int commands_have_chosen_members;
+
 static pid_t commands[COMMANDS_MAX];
 static const char *last_started, *last_succeeded; /* their argv[1] */
 static char lost_primary[VOUCH_NAME_SIZE];
@@ -84,6 +86,7 @@ int sim_command_run(int node, const char *line)
 			slot = command;
 	if (!slot || node == SIM_NO_NODE || !sim_node_runs(node))
 		return 0;
+	commands_have_chosen_members |= strstr(line, "member") != NULL;
 	/* The disk is too small by chance, and the operator then overwrites the
 	 * old data directory, as the command advises. */
 	if (asprintf(&rest, "%s%s", line,

@@ -4,6 +4,7 @@
  * missing record contradicts nothing until the other copy is lost as well.
  * These invariants apply only while the node's storage works.
  */
+#include "authority/seal.h"
 #include "invariants/truth.h"
 
 /* What this process has written to the CIB, or has done to its server. */
@@ -11,6 +12,7 @@ static __thread struct {
 	const struct version *closed;
 	enum vouch_grant_outcome outcome;
 	unsigned started_run;
+	uint64_t unsealed_epoch;
 } own;
 
 static int is_undisturbed(int node)
@@ -30,6 +32,24 @@ void duty_close(const struct version *claim, enum vouch_grant_outcome outcome)
 {
 	own.closed = claim;
 	own.outcome = outcome;
+}
+
+void duty_unseal(uint64_t epoch)
+{
+	own.unsealed_epoch = epoch;
+}
+
+/* Without the server's incarnation, the agent can break only the CIB's seal. */
+SIM_REPLACE(enum vouch_error_code, vouch__seal_shared_check)
+(struct vouch_context *context, const char *incarnation,
+ struct vouch_deadline deadline, int *is_passed, struct vouch_error *error)
+{
+	const uint64_t before = own.unsealed_epoch;
+	const enum vouch_error_code code = __real_vouch__seal_shared_check(
+		context, incarnation, deadline, is_passed, error);
+
+	own.unsealed_epoch = before;
+	return code;
 }
 
 /* --- the server ----------------------------------------------------------- */
@@ -159,6 +179,11 @@ void invariants_exit(int status)
 			  !journal_outcome(node, own.closed),
 		  "only the CIB has the outcome of epoch %" PRIu64,
 		  own.closed->grant.epoch);
+	INVARIANT("seal",
+		  !own.unsealed_epoch ||
+			  journal_sealed_epoch(node) != own.unsealed_epoch,
+		  "only the CIB shows that the seal of %s is broken",
+		  NAME(node));
 	if (has_claimed && status == 0 && grant_in_force(node) == claim)
 		promotion_check(node, claim);
 	if (status == 0 && run->id && run->id == own.started_run &&

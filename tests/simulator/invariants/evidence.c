@@ -195,10 +195,10 @@ static void testimony_check(const struct vouch_evidence *evidence, uint32_t at,
 }
 
 static void member_check(const struct vouch_evidence *evidence, uint32_t at,
-			 const struct attempt *attempt)
+			 const struct cib *cib)
 {
 	const int node = sim_node_find(evidence->nodes[at].name);
-	const struct attributes *before = &attempt->cib.nodes[node].attributes;
+	const struct attributes *before = &cib->nodes[node].attributes;
 	const struct attributes *now =
 		&daemons[sim_here()].cib.nodes[node].attributes;
 	const uint64_t disconnected = evidence->resume.nodes[at].epoch;
@@ -259,27 +259,34 @@ static void permit_note(const struct vouch_evidence *evidence,
 			attempt->stopped |= NODE(sim_node_find(node->name));
 }
 
+void evidence_compare(const struct vouch_evidence *evidence, int64_t began_ms,
+		      const struct cib *before)
+{
+	const int here = sim_here();
+
+	if (is_tampered(here, began_ms))
+		return;
+	candidate_check(evidence, began_ms);
+	if (sim_is_standalone)
+		return;
+	records_check(evidence, &before->configuration,
+		      &daemons[here].cib.configuration);
+	fencing_check(evidence);
+	for (uint32_t i = 0; i < evidence->witnesses.count; i++)
+		if (i != evidence->request.candidate)
+			member_check(evidence, i, before);
+}
+
 void invariants_evidence(const struct vouch_evidence *evidence,
 			 int is_permitted)
 {
-	const int here = sim_here();
-	struct attempt *attempt = &attempts[here];
+	struct attempt *attempt = &attempts[sim_here()];
 
 	if (evidence->claim.kind != VOUCH_KIND_PROMOTION ||
 	    attempt->pid != sim_self() || !is_permitted)
 		return;
 	permit_note(evidence, attempt);
-	if (is_tampered(here, attempt->began_ms))
-		return;
-	candidate_check(evidence, attempt->began_ms);
-	if (sim_is_standalone)
-		return;
-	records_check(evidence, &attempt->cib.configuration,
-		      &daemons[here].cib.configuration);
-	fencing_check(evidence);
-	for (uint32_t i = 0; i < evidence->witnesses.count; i++)
-		if (i != evidence->request.candidate)
-			member_check(evidence, i, attempt);
+	evidence_compare(evidence, attempt->began_ms, &attempt->cib);
 }
 
 /* --- between the decision and the claim ----------------------------------- */

@@ -17,6 +17,7 @@ static struct journal {
 	ino_t inode;
 	size_t scanned;
 	uint64_t epochs; /* above each epoch */
+	uint64_t fencing_epoch, sealed_epoch;
 	struct stored {
 		const struct version *version;
 		enum vouch_grant_outcome outcome;
@@ -101,6 +102,8 @@ static struct version *version_take(const struct vouch_cluster_grant *grant)
 				.previous = versions,
 				.claim = claim ? claim : it,
 				.node = sim_node_find(grant->holder),
+				.is_by_policy =
+					strcmp(self->action, "policy") == 0,
 				.process = sim_self(),
 				.made_ms = sim_now() };
 	it->claim->newest = versions = it;
@@ -132,6 +135,20 @@ void invariants_claim(const struct vouch_cluster_grant *grant)
 		duty_amend(it);
 }
 
+/* Another incarnation cannot know what the claimant has acknowledged. */
+static void void_check(const struct version *claim)
+{
+	VOUCH_OWNED_JSON(file) =
+		line_parse(state_text(sim_here(), VOUCH_FILE_INCARNATION));
+
+	INVARIANT("outcome",
+		  !file || is_tampered(sim_here(), self->began_ms) ||
+			  strcmp(vouch__json_text(file, "incarnation"),
+				 claim->grant.incarnation) == 0,
+		  "%s declares epoch %" PRIu64 " of another incarnation void",
+		  NAME(sim_here()), claim->grant.epoch);
+}
+
 void outcome_check(const struct vouch_cluster_grant *grant)
 {
 	struct version *claim = version_take(grant)->claim;
@@ -142,6 +159,8 @@ void outcome_check(const struct vouch_cluster_grant *grant)
 	/* An adoption and a new history write their row without a promotion. */
 	claim->was_promoted |= (row && row->epoch == grant->epoch) ||
 			       pg_servers[claim->node].run.is_manual;
+	if (grant->outcome == VOUCH_GRANT_VOID && !claim->was_voided)
+		void_check(claim);
 	claim->was_voided |= grant->outcome == VOUCH_GRANT_VOID;
 	INVARIANT("outcome",
 		  grant->outcome != VOUCH_GRANT_VOID ||
@@ -205,25 +224,33 @@ static void grant_store(struct journal *journal,
 	journal->epochs = MAX(journal->epochs, grant->epoch % EPOCHS_MAX + 1);
 }
 
+static int has_type(const char *line, size_t size, const char *type)
+{
+	char head[HEAD];
+
+	VOUCH_PRINT(head, "{\"type\":\"%s\"", type);
+	return memmem(line, MIN(size, HEAD), head, strlen(head)) != NULL;
+}
+
 static void record_scan(struct journal *journal, const char *line, size_t size)
 {
-	static const char grant_type[] = "{\"type\":\"grant\"";
-	static const char seal_type[] = "{\"type\":\"seal\"";
-	const size_t head = MIN(size, HEAD);
-	const int is_grant =
-		!!memmem(line, head, grant_type, strlen(grant_type));
-	VOUCH_OWNED_JSON(json) =
-		is_grant || memmem(line, head, seal_type, strlen(seal_type))
-			? line_parse(line)
-			: NULL;
+	VOUCH_OWNED_JSON(json) = NULL;
 	struct vouch_cluster_grant grant;
 	struct vouch_cluster_seal seal;
 
-	if (json && is_grant && vouch__grant_parse(json, &grant))
-		grant_store(journal, &grant);
-	if (json && !is_grant &&
-	    vouch__seal_read(vouch__json_line(json), &seal))
-		invariants_seal(&seal);
+	if (has_type(line, size, "grant") && (json = line_parse(line))) {
+		if (vouch__grant_parse(json, &grant))
+			grant_store(journal, &grant);
+	} else if (has_type(line, size, "seal") && (json = line_parse(line))) {
+		if (vouch__seal_read(vouch__json_line(json), &seal)) {
+			invariants_seal(&seal);
+			journal->sealed_epoch =
+				seal.unbroken == VOUCH_YES ? seal.epoch : 0;
+		}
+	} else if (has_type(line, size, "snapshot")) {
+		json = line_parse(line);
+		journal->fencing_epoch = number_of(json, "epoch");
+	}
 }
 
 /* A rotated journal has only known records. */
@@ -281,6 +308,16 @@ enum vouch_grant_outcome journal_outcome(int node, const struct version *claim)
 
 	return it->version && it->version->claim == claim ? it->outcome
 							  : VOUCH_GRANT_UNKNOWN;
+}
+
+uint64_t journal_fencing_epoch(int node)
+{
+	return journals[node].fencing_epoch;
+}
+
+uint64_t journal_sealed_epoch(int node)
+{
+	return journals[node].sealed_epoch;
 }
 
 void journal_snapshot(int node)

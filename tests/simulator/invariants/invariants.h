@@ -27,7 +27,12 @@ void invariants_file_damage(int node);
 void invariants_fencing(int node);
 /* A process on this node has seen that server accept writes. */
 void invariants_primary_see(int primary);
-/* The cluster has been healthy for more than two minutes. */
+/* A single call of this process fails. */
+void invariants_call_failure(void);
+
+/* --- health.c --- */
+
+/* The cluster has had no fault for more than two minutes. */
 void invariants_settled(void);
 
 /* --- grants.c --- */
@@ -68,6 +73,11 @@ void invariants_contract_request(uint64_t serial);
 void invariants_upstream(int upstream, unsigned name);
 /* The calling process ends by itself. */
 void invariants_exit(int status);
+
+/* --- collections.c --- */
+
+/* This process reads the cluster for a later collection. */
+void invariants_look_ahead(void);
 
 /* --- evidence.c --- */
 

@@ -82,6 +82,8 @@ void invariants_start(void)
 		line_parse(state_text(node, VOUCH_FILE_INCARNATION));
 	VOUCH_OWNED_JSON(mark) = line_parse(state_text(node, VOUCH_FILE_MARK));
 
+	if (server->faults.has_other_collation)
+		truths[node].other_collation_run = server->run.id;
 	if (is_tampered(node, self->began_ms))
 		return;
 	duty_start();
@@ -155,7 +157,10 @@ static int continues(int node, struct json_object *before,
 void positions_compare(const char *what, struct json_object *before,
 		       struct json_object *entries)
 {
-	const char *members = sim_resource_parameter(sim_here(), "members");
+	/* A member may have been added since this action began. */
+	const char *given = getenv("OCF_RESKEY_members");
+	const char *members =
+		given ? given : sim_resource_parameter(sim_here(), "members");
 
 	EACH_NODE (node, ALL_NODES & ~NODE(sim_here())) {
 		struct json_object *old =
@@ -263,6 +268,8 @@ void invariants_seal(const struct vouch_cluster_seal *seal)
 	const struct truth *truth = &truths[node];
 	const struct pg_record *record = pg_servers[node].data.written;
 
+	if (seal->unbroken != VOUCH_YES)
+		duty_unseal(seal->epoch);
 	if (seal->unbroken != VOUCH_YES || is_tampered(node, self->began_ms))
 		return;
 	while (record && record->lsn > seal->record_lsn)

@@ -75,11 +75,6 @@ static void grants_check(int node, struct json_object *grants)
 		  newest->grant.epoch);
 }
 
-static int says_yes(struct json_object *json, const char *key)
-{
-	return strcmp(vouch__json_text(json, key), "yes") == 0;
-}
-
 void invariants_testimony_publish(const char *text)
 {
 	const int node = sim_here();

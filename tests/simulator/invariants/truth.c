@@ -44,6 +44,11 @@ uint64_t number_of(struct json_object *json, const char *key)
 	return json_object_get_uint64(json_object_object_get(json, key));
 }
 
+int says_yes(struct json_object *json, const char *key)
+{
+	return strcmp(vouch__json_text(json, key), "yes") == 0;
+}
+
 /* --- the true state ------------------------------------------------------- */
 
 int is_tampered(int node, int64_t since)
@@ -110,6 +115,11 @@ void invariants_file_damage(int node)
 	truths[node].damaged_ms = sim_now();
 }
 
+void invariants_call_failure(void)
+{
+	truths[sim_here()].failed_ms = sim_now();
+}
+
 void invariants_fencing(int node)
 {
 	truths[node].fenced_ms = sim_now();
@@ -133,68 +143,13 @@ void invariants_step(void)
 			flush_note(node);
 		if (sim_disk_error(node))
 			truths[node].failed_ms = sim_now();
+		if (pg_servers[node].faults.has_other_collation)
+			truths[node].had_other_collation = 1;
+		else
+			truths[node].other_collation_run = 0;
 		if (pg_servers[node].run.incarnation[0])
 			reports_check(node);
 	}
-}
-
-/* --- a healthy cluster ---------------------------------------------------- */
-
-static int is_recent(int node, struct json_object *position, int limit_ms)
-{
-	const struct pg_record *record = pg_record_before(
-		pg_servers[node].data.flushed, number_of(position, "lsn"));
-
-	return record && record->committed_ms + limit_ms > sim_wall_clock(node);
-}
-
-/* A record that is never written contradicts nothing, and protects nothing. */
-static void records_check(int node)
-{
-	VOUCH_OWNED_JSON(mark) = line_parse(state_text(node, VOUCH_FILE_MARK));
-	VOUCH_OWNED_JSON(noted) =
-		line_parse(state_text(node, VOUCH_FILE_NOTED));
-	VOUCH_OWNED_JSON(testimony) =
-		text_parse(daemons[node].attributes.testimony);
-	const char *uninterrupted = vouch__json_text(
-		json_object_object_get(testimony, "granted"), "uninterrupted");
-
-	INVARIANT("records", is_recent(node, mark, 80000),
-		  "the high-water mark of %s does not advance", NAME(node));
-	if (sim_is_standalone)
-		return;
-	EACH_NODE (other, ALL_NODES & ~NODE(node))
-		INVARIANT("records",
-			  is_recent(other,
-				    json_object_object_get(
-					    json_object_object_get(noted,
-								   "nodes"),
-					    NAME(other)),
-				    120000),
-			  "%s has no recent position of %s", NAME(node),
-			  NAME(other));
-	INVARIANT("records",
-		  daemons[node].attributes.positions &&
-			  strcmp(uninterrupted, "yes") == 0,
-		  "%s has not published its positions, or that it is verified",
-		  NAME(node));
-	INVARIANT("records",
-		  journal_newest(node, sim_now()) == grant_in_force(0) &&
-			  journal_outcome(node, grant_in_force(0)) ==
-				  VOUCH_GRANT_DONE,
-		  "the journal of %s lacks the last promotion", NAME(node));
-	INVARIANT("records",
-		  (node == 0 || state_text(node, VOUCH_FILE_TEXT_ORDER)) &&
-			  (state_text(node, VOUCH_FILE_MODULE_REQUIRED) ||
-			   !pg_has_module(&pg_servers[node].run)),
-		  "%s has not recorded the collations, or the server module",
-		  NAME(node));
-}
-
-void invariants_settled(void)
-{
-	EACH_NODE (node, ALL_NODES)
-		records_check(node);
 }
 
 /* --- the machines --------------------------------------------------------- */

@@ -25,7 +25,7 @@ struct version {
 	struct vouch_cluster_grant grant;
 	struct version *previous; /* in the list of all versions */
 	struct version *claim;	  /* with the amendment 0 */
-	int node;
+	int node, is_by_policy;
 	pid_t process;
 	int64_t made_ms;
 	unsigned stored_on; /* the journals that have ever synced it */
@@ -45,7 +45,8 @@ extern struct truth {
 	/* The last run of Pacemaker in which it has seen or been the primary.
 	 */
 	int64_t verified_run;
-	int is_witness;
+	int is_witness, had_other_collation;
+	unsigned other_collation_run; /* it has had that since its start */
 	int64_t fenced_ms, failed_ms, primary_seen_ms;
 	/* Its last claim, and the run of the server that it has promoted. */
 	struct version *claim, *promoted;
@@ -63,6 +64,7 @@ struct json_object *line_parse(const char *line);
 struct json_object *text_parse(const char *text);
 /* Returns 0 for a missing field. A text counts as its number. */
 uint64_t number_of(struct json_object *json, const char *key);
+int says_yes(struct json_object *json, const char *key);
 /* Returns true if a fault has changed the node's storage since that time. */
 int is_tampered(int node, int64_t since);
 /* Returns true if the file is as it was at that time. */
@@ -85,6 +87,10 @@ struct version *claim_find(uint64_t epoch, const char *incarnation);
 const struct version *journal_newest(int node, int64_t at);
 /* Returns the outcome that the journal has for that claim, or 0. */
 enum vouch_grant_outcome journal_outcome(int node, const struct version *claim);
+/* Returns the epoch of the last fencing snapshot in the journal, or 0. */
+uint64_t journal_fencing_epoch(int node);
+/* The same for its last seal. It is 0 if that seal is broken. */
+uint64_t journal_sealed_epoch(int node);
 void outcome_check(const struct vouch_cluster_grant *grant);
 void journal_snapshot(int node);
 void journal_rollback(int node);
@@ -107,10 +113,21 @@ void disconnection_check(int node, int holder, uint64_t epoch);
 
 void duty_close(const struct version *claim, enum vouch_grant_outcome outcome);
 void duty_amend(const struct version *amendment);
+void duty_unseal(uint64_t epoch);
 void duty_start(void);
+
+/* --- health.c --- */
+
+/* Returns the nodes that the parameter `members` lists in that node's CIB. */
+unsigned members_configured(int viewer);
+/* Returns what the cluster lacks to be healthy, or NULL. */
+const char *health_defect(void);
 
 /* --- evidence.c --- */
 
+/* `before` is the local CIB at the time when the collection began. */
+void evidence_compare(const struct vouch_evidence *evidence, int64_t began_ms,
+		      const struct cib *before);
 void evidence_recheck(void);
 /* Fails if the claim of this node's promotion has outdated its evidence. */
 void evidence_use(struct version *claim);

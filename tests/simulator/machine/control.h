@@ -40,6 +40,10 @@ pid_t sim_process_pick(int node, int number);
 /* The process gets no CPU time for `ms`. */
 void sim_process_stall(pid_t pid, int64_t ms);
 
+/* One call of that kind fails on the node, after `spared` have succeeded. */
+void sim_call_fail(int node, enum sim_call kind, int spared);
+void sim_call_spare(int node);
+
 void sim_nodes_create(int count);
 /* Chooses whether the node's monotonic and system clocks stop during a pause.
  * The hardware clock never does. */

@@ -130,6 +130,8 @@ SIM_REPLACE(ssize_t, pread)(int fd, void *data, size_t size, off_t offset)
 	if (S_ISDIR(file->inode->mode))
 		return failure(EISDIR);
 	boundary_cached("disk.read");
+	if (!file->inode->is_volatile && sim_call_fails(SIM_READ))
+		return failure(EIO);
 	bytes = &file->inode->cached;
 	if ((size_t)offset >= bytes->size)
 		return 0;
@@ -167,6 +169,8 @@ SIM_REPLACE(ssize_t, pwrite)
 	if (!file || (file->flags & O_ACCMODE) == O_RDONLY)
 		return failure(EBADF);
 	boundary_cached("disk.write");
+	if (!file->inode->is_volatile && sim_call_fails(SIM_WRITE))
+		return durable_failure(EIO);
 	at = file->flags & O_APPEND ? file->inode->cached.size : (size_t)offset;
 	/* A full disk still takes what fits into the file's last block. */
 	end = (file->inode->cached.size + 4095) / 4096 * 4096;

@@ -122,6 +122,11 @@ int sim_descriptor_watch(const unsigned *value);
 /* vouch__program_start() runs `main` for a program with this base name. */
 void sim_program_install(const char *name, int (*main)(int argc, char **argv));
 
+enum sim_call { SIM_READ, SIM_WRITE, SIM_REQUEST, SIM_CONNECT, SIM_CALLS };
+
+/* Returns true if the caller must fail now, although nothing is broken. */
+int sim_call_fails(enum sim_call kind);
+
 /* --- disks ---------------------------------------------------------------- */
 
 /* In a process, the file functions of libc reach its node's disk. These reach

@@ -6,6 +6,7 @@
 #include "pacemaker/client.h"
 
 #include "common/privilege.h"
+#include "invariants/invariants.h"
 
 enum { AHEAD_MS = 1000, CLAIMED_MS = 200, ROUND_TRIP_MS = 15 };
 
@@ -23,6 +24,9 @@ enum vouch_error_code client_reach(const char *call, int peer,
 		sim_sleep(1 + sim_random(ROUND_TRIP_MS));
 	sim_boundary(call);
 	VOUCH_TRY(vouch__privilege_was_root(error));
+	if (sim_call_fails(SIM_REQUEST))
+		return vouch__error_set(error, VOUCH_E_CLUSTER, "%s has failed",
+					call);
 	while (vouch__deadline_left_ms(deadline) > 0) {
 		if (!sim_pacemaker_runs(sim_here()))
 			return vouch__error_set(error, VOUCH_E_CLUSTER,
@@ -113,6 +117,7 @@ static void snapshot_begin(struct vouch_cluster *cluster,
 static void snapshot_prepare(struct vouch_cluster *cluster,
 			     struct vouch_deadline deadline)
 {
+	invariants_look_ahead();
 	snapshot_take(cluster, deadline, WHOLE_SNAPSHOT);
 	cluster->ahead_ms = vouch__clock_steady_ms();
 }

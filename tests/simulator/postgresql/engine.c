@@ -104,6 +104,9 @@ enum vouch_error_code pg_connect(const char *call,
 	if (node == SIM_NO_NODE)
 		return session_fail(session, VOUCH_E_ENGINE, "no route to host",
 				    error);
+	if (sim_call_fails(SIM_CONNECT))
+		return session_fail(session, VOUCH_E_ENGINE, "connection reset",
+				    error);
 	VOUCH_TRY(response_await(session, error));
 	session->run = run->id;
 	if (!run->id)
