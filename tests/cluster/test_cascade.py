@@ -38,6 +38,8 @@ def cascade(report: Report) -> None:
         sites.has_reached(it, ("n3",))
         it.on("n1", "crm_standby", "--node", "n2", "--delete")
         it.wait_for("n3 streams from n2 again", lambda: hears(it, "n2", "n3/relayed"))
+        done = it.on("n3", "vouch", "--yes", "restart", "n3", check=False, timeout=200)
+        report.check("cascade: vouch restart waits only until n3 streams again", done.returncode == 0, done.stdout + done.stderr)
         sites.power(it, "off", "n1")
         sites.has_reached(it, ("n2", "n3"))
         sites.verified(report, it, "cascade")

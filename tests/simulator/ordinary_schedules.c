@@ -122,10 +122,7 @@ static int incident_add(struct schedule *schedule)
 				it->expectation == RESTART);
 	if (step->event == event_find("contract-set"))
 		step->target.value = k_draw(schedule);
-	/* The restart of a cascading standby may end with a timeout. */
-	if (step->event == event_find("restart") && has_cascade(schedule))
-		wait_ms = MAX(wait_ms, ABSENCE_MS);
-	else if (it->expectation == SUCCESS || it->expectation == CONTRACT)
+	if (it->expectation == SUCCESS || it->expectation == CONTRACT)
 		expectation_add(schedule, "expect-success",
 				it->expectation == CONTRACT
 					? step->target.value + 1

@@ -513,8 +513,22 @@ static enum vouch_error_code new_run_await(struct restart *it, uint32_t i,
 	return too_late(it, i, "did not restart in time");
 }
 
+/* The primary has no WAL sender for a cascading standby. */
+static int streams(struct restart *it, uint32_t i)
+{
+	const struct vouch_engine *engine = it->context.engine;
+	const struct vouch_member *members = it->config->members;
+
+	if (vouch__config_upstream(it->config, name_of(it, i)))
+		return engine->receives(it->config, &members[i],
+					it->wait.deadline,
+					VOUCH_IGNORED) == VOUCH_YES;
+	return engine->hears(it->config, &members[it->primary], name_of(it, i),
+			     it->wait.deadline, VOUCH_IGNORED) == VOUCH_YES;
+}
+
 /* Returns true if the standby has the WAL that existed when it came back,
- * and is synchronous again. The next standby may then be restarted. */
+ * and streams again. The next standby may then be restarted. */
 static int follows(struct restart *it, uint32_t i, uint64_t *wanted)
 {
 	members_ask(&it->context, it->wait.deadline, it->probes);
@@ -524,11 +538,7 @@ static int follows(struct restart *it, uint32_t i, uint64_t *wanted)
 	if (*wanted == 0)
 		*wanted = vouch__probe_end(&it->probes[it->primary]);
 	return vouch__probe_is_standby(&it->probes[i]) &&
-	       vouch__probe_end(&it->probes[i]) >= *wanted &&
-	       it->context.engine->hears(it->config,
-					 &it->config->members[it->primary],
-					 name_of(it, i), it->wait.deadline,
-					 VOUCH_IGNORED) == VOUCH_YES;
+	       vouch__probe_end(&it->probes[i]) >= *wanted && streams(it, i);
 }
 
 static enum vouch_error_code follower_await(struct restart *it, uint32_t i)
