@@ -181,14 +181,22 @@ void agent_positions_record(struct agent_run *run)
 /* Loading the cluster's libraries costs more than a whole monitor, and a hung
  * cluster must not block one. So the worker queries the cluster. If it does so
  * too seldom, the only effect is a veto. The time is recorded first, so that
- * not every monitor retries after a failure. A probe may follow a restart of
- * Pacemaker, which has lost this node's attributes and its verification. */
+ * not every monitor retries after a failure. */
 void agent_renewal_request(struct agent_run *run)
 {
-	if (((run->action == AGENT_PROBE && !agent_is_unmanaged(run->agent)) ||
-	     vouch__snapshot_is_due(run->config)) &&
+	if (vouch__snapshot_is_due(run->config) &&
 	    AGENT_WARN(vouch__state_note_since(run->config, VOUCH_FILE_ASKED,
 					       &warning)))
+		agent_job_request(AGENT_JOB_RENEW);
+}
+
+/* A restart of Pacemaker loses this node's attribute and its verification. The
+ * next monitor repeats the job, when the other nodes have published too. */
+void agent_renewal_hasten(struct agent_run *run)
+{
+	if (!agent_is_unmanaged(run->agent) &&
+	    AGENT_WARN(vouch__state_forget(run->config, VOUCH_FILE_ASKED,
+					   &warning)))
 		agent_job_request(AGENT_JOB_RENEW);
 }
 

@@ -336,7 +336,7 @@ void agent_monitor_finish(struct agent_run *run)
 	if (run->action == AGENT_PROBE &&
 	    (agent_state_observe(run) & (AGENT_PRIMARY | AGENT_STANDBYS))) {
 		vouch__alerts_expect(run->config, agent_log);
-		agent_renewal_request(run);
+		agent_renewal_hasten(run);
 		agent_readiness_request(run);
 	}
 	faults_report(run);

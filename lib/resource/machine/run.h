@@ -102,11 +102,11 @@ agent_step agent_monitor_begin, agent_start_begin, agent_demotion_begin,
 agent_step agent_server_review, agent_clients_admit, agent_backlog_request,
 	agent_reads_review, agent_held_reads_review, agent_contract_follow,
 	agent_feedback_expire, agent_positions_record, agent_renewal_request,
-	agent_readiness_request, agent_readiness_renew, agent_policy_keep,
-	agent_commit_watch_keep, agent_crash_watch_keep, agent_grant_watch_keep,
-	agent_clock_watch_keep, agent_clocks_await, agent_pause_record,
-	agent_return_keep, agent_return_offer, agent_handover_finish,
-	agent_site_cede;
+	agent_renewal_hasten, agent_readiness_request, agent_readiness_renew,
+	agent_policy_keep, agent_commit_watch_keep, agent_crash_watch_keep,
+	agent_grant_watch_keep, agent_clock_watch_keep, agent_clocks_await,
+	agent_pause_record, agent_return_keep, agent_return_offer,
+	agent_handover_finish, agent_site_cede;
 
 /* --- run.c --- */
 
