@@ -63,6 +63,8 @@ struct vouch_branching {
 	struct vouch_clean_end end;
 	/* The attempt has ended with an error, and the old history stands. */
 	int is_given_up;
+	int has_claimed; /* this process has made the claim, and not resumed it
+			  */
 };
 
 /* The time for one request to Pacemaker or to a server. */

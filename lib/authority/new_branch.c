@@ -134,11 +134,11 @@ static uint64_t other_history(const struct vouch_branching *it)
 		       : 0;
 }
 
-/* Returns true if the stop of the database ends that veto, and then fills
- * `verdict`. The claim is decided after the real stop (P6-A1). */
-static int ends_with_stop(const struct vouch_branching *it,
-			  const struct vouch_finding *finding,
-			  struct vouch_verdict *verdict)
+/* If the stop of the database may end that veto, fills `verdict` as after the
+ * stop, and returns true. The claim is decided after the real stop (P6-A1). */
+static int stop_suppose(const struct vouch_branching *it,
+			const struct vouch_finding *finding,
+			struct vouch_verdict *verdict)
 {
 	VOUCH_LOCAL(struct vouch_evidence, stopped);
 
@@ -151,7 +151,7 @@ static int ends_with_stop(const struct vouch_branching *it,
 	if (!vouch__sites_are_known(it->config))
 		older_grants_omit(stopped, it->config->member_count);
 	vouch__decide(stopped, verdict);
-	return !unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_OTHERS);
+	return 1;
 }
 
 enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
@@ -172,7 +172,7 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	finding = unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_FORM);
 	if (!finding)
 		finding = unproven(verdict, first, pending - 1);
-	if (finding && ends_with_stop(it, finding, stopped))
+	if (finding && stop_suppose(it, finding, stopped))
 		finding = unproven(stopped, first, VOUCH_RULE_INFORMED);
 	if (!finding)
 		finding =
@@ -574,6 +574,7 @@ static enum vouch_error_code claim(struct vouch_branching *it)
 	if (code == VOUCH_OK)
 		code = vouch__words_use(context, it->progress.request_id,
 					vouch__branch_soon(), it->error);
+	it->has_claimed = code == VOUCH_OK;
 	return code == VOUCH_OK ? code : claim_give_up(it);
 }
 
@@ -798,9 +799,11 @@ enum vouch_error_code vouch__branch_publish(struct vouch_branching *it)
 			it->error, VOUCH_E_STATE,
 			"the CIB has lost the grant of the new history, and "
 			"vouch could not restore it (P6-A1). Start all nodes");
-	if (context->cluster)
+	if (context->cluster && it->has_claimed)
 		vouch__testimony_claimed(context, it->progress.history.epoch,
 					 vouch__branch_soon());
+	else if (context->cluster)
+		vouch__testimony_recorded(context, it->progress.history.epoch);
 	/* The new history gives up what the peer may have committed alone. */
 	VOUCH_TRY(vouch__state_forget(it->config, VOUCH_FILE_SUSPENDED,
 				      it->error));

@@ -510,6 +510,17 @@ int vouch__testimony_note(struct vouch_context *context,
 	return is_witness && own.uninterrupted != VOUCH_YES;
 }
 
+void vouch__testimony_recorded(struct vouch_context *context, uint64_t epoch)
+{
+	struct seen seen;
+
+	seen_load(context->config, &seen);
+	seen.is_damaged = 0;
+	seen.witnessed = epoch;
+	seen.life[0] = '\0';
+	seen_store(context, &seen);
+}
+
 void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 			      struct vouch_deadline deadline)
 {

@@ -69,6 +69,9 @@ int vouch__holder_may_be_replaced(const struct vouch_config *config,
  * the newest. */
 void vouch__testimony_claimed(struct vouch_context *context, uint64_t epoch,
 			      struct vouch_deadline deadline);
+/* The same after an interruption since that proof, which leaves this node
+ * unverified. */
+void vouch__testimony_recorded(struct vouch_context *context, uint64_t epoch);
 /* This node is known to lack no grant up to that generation of the CIB. */
 void vouch__testimony_settled(struct vouch_context *context, uint64_t doubted);
 
