@@ -6,6 +6,7 @@
  * met one of its two exceptions. It reads nothing that vouch has written.
  */
 #include "exceptions.h"
+#include "invariants/truth.h"
 #include "pacemaker/daemons.h"
 #include "postgresql/server.h"
 
@@ -196,14 +197,18 @@ static int responds(int node, int viewer)
  * another member that is absent. */
 static enum excuse exception_find(int viewer)
 {
-	int has_lost = 0, has_reverted = 0, has_absent = 0;
+	int has_lost = 0, has_reverted = 0, has_absent = 0, has_silent = 0;
 	int has_verified = 0, has_resumed = 0;
 
 	EACH_NODE (node, ALL_NODES) {
 		const struct member *member = &members[node];
+		const int is_absent =
+			node != viewer && !responds(node, viewer) &&
+			!(is_online(node, viewer) && member->fenced_run);
 
-		has_absent |= node != viewer && !responds(node, viewer) &&
-			      !(is_online(node, viewer) && member->fenced_run);
+		has_absent |= is_absent;
+		has_silent |= is_absent && !(is_online(node, viewer) &&
+					     publishes_stop_record(node));
 		if (!is_online(node, viewer))
 			continue;
 		has_lost |= member->has_lost_storage;
@@ -215,7 +220,7 @@ static enum excuse exception_find(int viewer)
 	}
 	if (has_absent && has_lost && has_resumed)
 		return EXCUSE_RESUMED_PRIMARY;
-	return has_absent && has_reverted && !has_verified ? EXCUSE_COLD_START
+	return has_silent && has_reverted && !has_verified ? EXCUSE_COLD_START
 							   : NO_EXCUSE;
 }
 

@@ -23,7 +23,7 @@
 	ROW(BUDGET, "more than k members have lost their storage", \
 	    "at most `k` members have lost or reverted their storage") \
 	ROW(COLD_START, "a rollback at a restart of all nodes", \
-	    "all online members have just restarted") \
+	    "no online member has reached a primary") \
 	ROW(RESUMED_PRIMARY, "lost storage beside a resumed primary", \
 	    "a replaced primary resumes")
 /* clang-format on */

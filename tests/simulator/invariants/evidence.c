@@ -152,8 +152,10 @@ static void positions_check(const struct vouch_evidence *evidence,
 				  strcmp(noted->incarnation,
 					 vouch__json_text(
 						 entry, "incarnation")) != 0)),
-			"the evidence lacks the position of %s that %s has",
-			node->name, source);
+			"the evidence lacks the position of %s that %s has: "
+			"%X/%X instead of %X/%X",
+			node->name, source, VOUCH_LSN(noted->lsn),
+			VOUCH_LSN(number_of(entry, "lsn")));
 	}
 }
 

@@ -101,6 +101,13 @@ void invariants_testimony_publish(const char *text)
 
 /* --- a running server ----------------------------------------------------- */
 
+int publishes_stop_record(int node)
+{
+	const struct attributes *shown = &daemons[node].attributes;
+
+	return shown->testimony && shown->testimony == reports[node].stopped;
+}
+
 void reports_check(int node)
 {
 	const struct attributes *shown = &daemons[node].attributes;
@@ -108,10 +115,9 @@ void reports_check(int node)
 	const struct pg_run *run = &server->run;
 	const struct version *lost = reports[node].lost;
 
-	INVARIANT(
-		"stop record",
-		!shown->testimony || shown->testimony != reports[node].stopped,
-		"%s publishes a stop record, but its server runs", NAME(node));
+	INVARIANT("stop record", !publishes_stop_record(node),
+		  "%s publishes a stop record, but its server runs",
+		  NAME(node));
 	if (!run->receiver.session)
 		return;
 	INVARIANT("file report",

@@ -107,6 +107,7 @@ void stop_record_check(int node, struct json_object *record);
 
 /* Checks what must hold as long as the node publishes it. */
 void reports_check(int node);
+int publishes_stop_record(int node);
 void disconnection_check(int node, int holder, uint64_t epoch);
 
 /* --- duties.c --- */

@@ -118,6 +118,9 @@ static void snapshot_prepare(struct vouch_cluster *cluster,
 			     struct vouch_deadline deadline)
 {
 	invariants_look_ahead();
+	/* The evidence uses this snapshot, which precedes the attempt's lock.
+	 */
+	invariants_attempt_begin();
 	snapshot_take(cluster, deadline, WHOLE_SNAPSHOT);
 	cluster->ahead_ms = vouch__clock_steady_ms();
 }
