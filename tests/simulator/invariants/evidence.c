@@ -250,6 +250,7 @@ static void candidate_check(const struct vouch_evidence *evidence,
 static void permit_note(const struct vouch_evidence *evidence,
 			struct attempt *attempt)
 {
+	attempt->outdated = NULL; /* it may have put an earlier grant back */
 	attempt->ring = evidence->after.ring_seq;
 	attempt->is_asserted = evidence->assertion_count > 0;
 	attempt->sealed_epoch =

@@ -156,8 +156,10 @@ void outcome_check(const struct vouch_cluster_grant *grant)
 	const struct pg_row *row =
 		wal ? pg_row_find(wal, PG_EPOCHS, claim->node) : NULL;
 
-	/* An adoption and a new history write their row without a promotion. */
-	claim->was_promoted |= (row && row->epoch == grant->epoch) ||
+	/* An adoption and a new history write their row without a promotion. A
+	 * later promotion of the same node hides whether an open grant took
+	 * place, and that grant then counts as done. */
+	claim->was_promoted |= (row && row->epoch >= grant->epoch) ||
 			       pg_servers[claim->node].run.is_manual;
 	if (grant->outcome == VOUCH_GRANT_VOID && !claim->was_voided)
 		void_check(claim);
@@ -372,13 +374,15 @@ static int has_majority(const struct version *it)
 	const char *list = sim_resource_parameter(it->node, "members");
 	unsigned members = 0, excused = 0;
 
+	if (sim_is_standalone)
+		return 1;
 	EACH_NODE (node, ALL_NODES) {
 		if (strstr(list, NAME(node)))
 			members |= NODE(node);
 		if (truths[node].lost_ms || truths[node].damaged_ms)
 			excused |= NODE(node);
 	}
-	return sim_is_standalone || storing_none || it->claim->is_asserted ||
+	return storing_none || it->claim->is_asserted ||
 	       __builtin_popcount(members) <= 2 ||
 	       2 * __builtin_popcount(members & (it->stored_on | excused)) >
 		       __builtin_popcount(members);

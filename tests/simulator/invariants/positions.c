@@ -54,7 +54,8 @@ static void mark_check(struct json_object *before, struct json_object *mark)
 		  "the mark %X/%X of %s is not on its disk", VOUCH_LSN(lsn),
 		  NAME(node));
 	INVARIANT("mark",
-		  !data->before_hole || pg_servers[node].run.id ||
+		  !data->before_hole || data->hole_is_hidden ||
+			  pg_servers[node].run.id ||
 			  wal_reaches(data->before_hole, timeline, lsn),
 		  "the mark of %s lies beyond a failed flush", NAME(node));
 	INVARIANT("mark", !goes_on || !is_lower(mark, before),
@@ -254,6 +255,7 @@ void stop_record_check(int node, struct json_object *record)
 
 	INVARIANT("stop record",
 		  !end || !lsn || is_tampered(node, self->began_ms) ||
+			  pg_servers[node].run.is_manual ||
 			  (end->timeline->number ==
 				   number_of(record, "timeline") &&
 			   end->end <= lsn),

@@ -592,7 +592,7 @@ static int is_beyond_suspicion(evidence_t *e, uint8_t node)
 		const struct vouch_node *n = &e->nodes[i];
 
 		hiding += (uint32_t)may_hide_wal(e, i);
-		showing += may_hide_wal(e, i) && yes(n->online) && n->probe.condition == VOUCH_ABSENT && n->stopped.condition == VOUCH_PRESENT;
+		showing += may_hide_wal(e, i) && !no(n->online) && n->stopped.condition != VOUCH_ABSENT;
 	}
 	return hiding == 0 || has_no_budget(e) || (showing == 0 && covers_no_rollback(e)) ||
 	       (is_running_since_verified(e, node) &&
@@ -733,11 +733,13 @@ static int has_all_of_former_primary(evidence_t *e, uint64_t since)
 
 static int ends_in_seal(evidence_t *e, const struct epoch *held);
 
-/* The sealing node may have been rolled back: it was seen with more WAL. */
+/* The sealing node may have been rolled back: it was seen with more WAL, or has been restarted since. */
 static int had_more_than_seal(evidence_t *e)
 {
 	const struct vouch_noted *seen = &e->nodes[e->seal.node].noted;
 
+	if (e->witnesses.nodes[e->seal.node].primary_epoch > e->seal.epoch)
+		return 1;
 	return !yes(e->witnesses.nodes[e->seal.node].uninterrupted) && seen->condition != VOUCH_ABSENT &&
 	       (seen->condition != VOUCH_PRESENT || (same(seen->incarnation, e->seal.incarnation) &&
 						     seen->timeline == e->seal.timeline && seen->lsn > e->tail.end_lsn));

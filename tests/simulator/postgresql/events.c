@@ -121,7 +121,7 @@ static int flush_fail(struct sim_target target)
 	if (!crash_unflushed(target))
 		return 0;
 	if (!data->before_hole && data->flushed != data->written)
-		data->before_hole = data->flushed;
+		pg_hole_begin(data);
 	return 1;
 }
 
@@ -245,6 +245,7 @@ static int manual_launch(struct sim_target target,
 	if (!sim_node_runs(target.node) || !pg_can_start(server))
 		return has_run;
 	launch(server);
+	server->data.hole_is_hidden = server->data.before_hole != NULL;
 	server->run.is_manual = 1;
 	return 1;
 }

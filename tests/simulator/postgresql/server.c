@@ -126,7 +126,7 @@ static int flush_step(struct pg_server *server)
 		return 0;
 	if (sim_disk_error(server->node)) {
 		if (!data->before_hole)
-			data->before_hole = data->flushed;
+			pg_hole_begin(data);
 		pg_exit(server, "could not flush its WAL");
 		return 1;
 	}

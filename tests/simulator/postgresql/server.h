@@ -110,8 +110,9 @@ struct pg_directory {
 	/* After a failed flush, the disk lacks the WAL after this record until
 	 * that WAL is written again, whatever later flushes report. */
 	const struct pg_record *before_hole;
-	uint64_t part_end; /* of an incomplete record after `written`, or 0 */
-	uint64_t removed;  /* the WAL before this LSN was recycled */
+	int hole_is_hidden; /* by a manual start, which rewrites no WAL */
+	uint64_t part_end;  /* of an incomplete record after `written`, or 0 */
+	uint64_t removed;   /* the WAL before this LSN was recycled */
 	int64_t written_ms;
 	uint32_t reserved; /* the last placeholder of a timeline */
 	const struct pg_timeline *own_timeline; /* of its last promotion */
@@ -121,6 +122,12 @@ struct pg_directory {
 	/* The administrator's settings. */
 	int connections, delay_ms, is_delay_suspended, has_restore_command;
 };
+
+static inline void pg_hole_begin(struct pg_directory *data)
+{
+	data->before_hole = data->flushed;
+	data->hole_is_hidden = 0;
+}
 
 enum pg_phase { PG_DOWN, PG_STARTING, PG_STANDBY, PG_PRIMARY };
 
