@@ -384,7 +384,9 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
         ("intact.c", "all.of_journal = 0;", ";")]),
     "intact-always-a-restart": ("of_all", "every failure passes for a restart of all nodes", [
         ("intact.c", "is_restart = 0;", ";")]),
-    "intact-stopped-ahead": ("of_all", "a restart of all nodes excuses a stop record with more WAL", [
+    "intact-seal-before-a-restart": ("vouch__seal_is_contradicted", "a later verification confirms a seal", [
+        ("intact.c", ".primary_epoch > seal->epoch)", ".primary_epoch > seal->epoch && 0)")]),
+    "intact-restart-beside-more-wal": ("of_all", "a restart of all nodes excuses a stop record with more WAL", [
         ("intact.c", "is_stopped_ahead = 1;", ";")]),
     "intact-stopped-ahead": ("is_accounted_for", "a stopped member may have more WAL", [
         ("intact.c", "of->stopped.end_lsn)));", "0)));")]),

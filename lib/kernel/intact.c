@@ -196,14 +196,18 @@ static int keeps_journal(const struct vouch_evidence *evidence, uint8_t node)
 }
 
 /* A primary that was rolled back and started manually seals less WAL than it
- * once had. */
+ * once had. A verification in a later epoch shows an interruption, and says
+ * nothing about the seal (SEAL_BEFORE_RESTART in the model). */
 int vouch__seal_is_contradicted(const struct vouch_evidence *evidence)
 {
 	const struct vouch_seal *seal = &evidence->seal;
 	const struct vouch_noted *record;
 
-	if (seal->node >= VOUCH_NODES_MAX ||
-	    evidence->witnesses.nodes[seal->node].uninterrupted == VOUCH_YES)
+	if (seal->node >= VOUCH_NODES_MAX)
+		return 0;
+	if (evidence->witnesses.nodes[seal->node].primary_epoch > seal->epoch)
+		return 1;
+	if (evidence->witnesses.nodes[seal->node].uninterrupted == VOUCH_YES)
 		return 0;
 	record = &evidence->nodes[seal->node].noted;
 	if (record->condition != VOUCH_PRESENT)
@@ -421,7 +425,8 @@ static struct verification of_all(const struct vouch_evidence *evidence)
 
 		if (!is_accounted_for(evidence, i)) {
 			all.of_wal = 0;
-			if (of->online == VOUCH_YES && has_stop_record(of))
+			if (of->online != VOUCH_NO &&
+			    of->stopped.condition != VOUCH_ABSENT)
 				is_stopped_ahead = 1;
 		}
 		if (of->online != VOUCH_YES ||

@@ -113,6 +113,13 @@ def _(d: Evidence) -> None:
     sealed(d)
 
 
+@case("after-the-seal-of-a-restarted-node", "veto 540")
+def _(d: Evidence) -> None:
+    """n1 was verified only in epoch 2, so it may have been reverted before it sealed."""
+    sealed(d)
+    d["witnesses"]["nodes"][0].update(uninterrupted="yes", primary_epoch=2, primary_lsn=old.LSN_AHEAD)
+
+
 @case("after-a-broken-seal", "veto 540")
 def _(d: Evidence) -> None:
     """No failover follows an asynchronous epoch."""

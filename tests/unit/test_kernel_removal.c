@@ -321,6 +321,12 @@ static struct allowed whole_objections[] = {
 	/* The deletion moves a standby's testimony to the last primary. */
 	{ "witnesses.nodes", "del",
 	  "witness-uninterrupted-standby-may-have-missed-a-failover", 0 },
+	/* Zero states that the node's own claim has verified it. */
+	{ "witnesses.nodes.primary_epoch", "zero",
+	  "interrupted-after-the-seal-of-a-restarted-node", 0 },
+	/* A member without a position is the first exception to the budget. */
+	{ "other.stopped.condition", "absent",
+	  "restarted-all-nodes-behind-a-stopped-member", 0 },
 	/* Zero states that nothing is announced. An announcement that could not
 	 * be read has the highest epoch (test_authority_witness). */
 	{ "witnesses.nodes.announced", "zero",

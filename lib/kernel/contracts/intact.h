@@ -142,8 +142,8 @@
 
   // An online member's stop record may show WAL that the candidate lacks.
   predicate StoppedAhead{L}(struct vouch_evidence *e, integer i) =
-    e->nodes[i].online == VOUCH_YES && ByStopRecord(&e->nodes[i]) &&
-    !Accounted(e, i);
+    e->nodes[i].online != VOUCH_NO &&
+    e->nodes[i].stopped.condition != VOUCH_ABSENT && !Accounted(e, i);
 
   predicate WalExcepted{L}(struct vouch_evidence *e) =
     e->manager == VOUCH_MANAGER_NONE || e->claim.kind == VOUCH_KIND_UNSTATED ||
@@ -200,11 +200,13 @@
 
   predicate SealIntact{L}(struct vouch_evidence *e) =
     e->seal.node >= VOUCH_NODES_MAX ||
-    e->witnesses.nodes[e->seal.node].uninterrupted == VOUCH_YES ||
-    \let r = &e->nodes[e->seal.node].noted; r->condition == VOUCH_ABSENT ||
-    (r->condition == VOUCH_PRESENT &&
-     (r->timeline != e->seal.timeline || r->lsn <= e->tail.end_lsn ||
-      !Equal(&r->incarnation[0], &e->seal.incarnation[0])));
+    \let w = &e->witnesses.nodes[e->seal.node];
+    \let r = &e->nodes[e->seal.node].noted;
+    w->primary_epoch <= e->seal.epoch &&
+    (w->uninterrupted == VOUCH_YES || r->condition == VOUCH_ABSENT ||
+     (r->condition == VOUCH_PRESENT &&
+      (r->timeline != e->seal.timeline || r->lsn <= e->tail.end_lsn ||
+       !Equal(&r->incarnation[0], &e->seal.incarnation[0]))));
 */
 
 #endif

@@ -118,6 +118,9 @@ inline exclusion_check()
 #define K_OF(g, mixed)		((mixed) -> MIN(k[g], former_k[g]) : k[g])
 #define STANDBYS_OF(g, mixed)	((members[g] | ((mixed) -> former[g] : 0)) & ~BIT(holder[g]))
 
+/* A holder that was verified under a later grant may have been reverted before it sealed. */
+#define HAS_SEAL(g)		(IS_SEALED(g) && !(IN(holder[g], view) && WRITER(position[holder[g]]) > (g) && USES(SEAL_BEFORE_RESTART)))
+
 /* The candidate has every commit that was acknowledged under an open grant. */
 inline coverage_check()
 {
@@ -125,7 +128,7 @@ inline coverage_check()
 		WHEN(IN(g, open_grants) && (g == last || USES(EVERY_CONTRACT)))
 			j = IS_MIXED(g, wal[c]) && USES(TRANSITIONAL);
 			standbys = STANDBYS_OF(g, j);
-			REQUIRE((IS_SEALED(g) && WITHIN(seal[g], wal[c])) ||	/* W1 */
+			REQUIRE((HAS_SEAL(g) && WITHIN(seal[g], wal[c])) ||	/* W1 */
 				SIZE(standbys & ~wal_intact) < K_OF(g, j) ||	/* W2 */
 				IN(holder[g], wal_intact))			/* W3 */
 		END
@@ -184,12 +187,20 @@ inline decide()
 	exclusion_check();
 	if
 	:: primary[c] == NONE -> coverage_check()
-	:: else -> REQUIRE(last == primary[c] && last == ROW_OF(wal[c]) && change != NONE)
+	:: else ->
+		REQUIRE(last == primary[c] && last == ROW_OF(wal[c]) && change != NONE);
+		/* No later promotion is known, not even a void one. */
+		REQUIRE(newest_epoch / 8 == epoch[last] / 8 || !USES(RULE_810))
 	fi;
 	pair_check(new_members);
 	pair_check(new_former);
 	WHEN(!USES(BOTH_LISTS)) new_former = 0 END;
 
 	/* A claim that cannot be confirmed adds nothing to one whose members stay silent. */
-	REQUIRE(assertions > 0 || (SUFFICE(journal_intact, new_members) && SUFFICE(journal_intact, new_former)))
+	REQUIRE(assertions > 0 || (SUFFICE(journal_intact, new_members) && SUFFICE(journal_intact, new_former)));
+
+	/* A node stays configured, although the grant that has added it is void. */
+	WHEN(everyone != (members[last] | former[last]))
+		REQUIRE(SUFFICE(journal_intact, everyone) || !USES(CONFIGURED_MAJORITY))
+	END
 }

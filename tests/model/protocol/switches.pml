@@ -34,9 +34,12 @@
 #define ASSERTED_KNEW_NO_MORE	30
 #define ASSERTED_LEARNS		31
 #define VISIBLE_ROLLBACK	32
+#define RULE_810		33
+#define CONFIGURED_MAJORITY	34
+#define SEAL_BEFORE_RESTART	35
 /* Without these, a search also takes the steps that the guarantee excepts. */
-#define EXCEPTION_1		33
-#define EXCEPTION_2		34
+#define EXCEPTION_1		36
+#define EXCEPTION_2		37
 
 /* The outcomes that a search can look for. */
 #define FAILOVER		1
