@@ -53,7 +53,7 @@ static void collection_begin(struct collection *it)
 		it->answering[node] = answering_run(node);
 }
 
-void invariants_look_ahead(void)
+void invariants_prefetch(void)
 {
 	collection_begin(own_collection());
 	own_collection()->is_ahead = 1;

@@ -453,6 +453,10 @@ void invariants_promotion_request(void)
 	truths[node].promoted = claim;
 	truths[node].promoted_run = run->id;
 	truths[node].acknowledged = NULL;
+	/* A server that was started manually meanwhile has no grant in force.
+	 */
+	if (claim && run->is_manual)
+		claim->was_promoted = 1;
 	if (!claim || is_tampered(node, self->began_ms))
 		return;
 	INVARIANT("promotion", number_of(marker, "epoch") == claim->grant.epoch,

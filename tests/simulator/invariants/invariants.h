@@ -77,7 +77,7 @@ void invariants_exit(int status);
 /* --- collections.c --- */
 
 /* This process reads the cluster for a later collection. */
-void invariants_look_ahead(void);
+void invariants_prefetch(void);
 
 /* --- evidence.c --- */
 

@@ -40,7 +40,7 @@ static int is_permitted(const struct inode *inode, int wanted)
 static int change_check(const struct inode *inode)
 {
 	if (inode_change_error(inode, 0))
-		return failure(EROFS);
+		return durable_failure(EROFS);
 	return is_permitted(inode, W_OK) ? 0 : failure(EACCES);
 }
 

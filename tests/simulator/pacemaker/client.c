@@ -117,7 +117,7 @@ static void snapshot_begin(struct vouch_cluster *cluster,
 static void snapshot_prepare(struct vouch_cluster *cluster,
 			     struct vouch_deadline deadline)
 {
-	invariants_look_ahead();
+	invariants_prefetch();
 	/* The evidence uses this snapshot, which precedes the attempt's lock.
 	 */
 	invariants_attempt_begin();
