@@ -389,7 +389,7 @@ PROVEN: dict[str, tuple[str, str, list[Change]]] = {
     "intact-restart-beside-more-wal": ("of_all", "a restart of all nodes excuses a stop record with more WAL", [
         ("intact.c", "is_stopped_ahead = 1;", ";")]),
     "intact-stopped-ahead": ("is_accounted_for", "a stopped member may have more WAL", [
-        ("intact.c", "of->stopped.end_lsn)));", "0)));")]),
+        ("intact.c", "of->stopped.end_lsn)));", "1)));")]),
     "intact-no-witness": ("keeps_journal", "a reinstalled member's journal counts", [
         ("intact.c", "evidence->witnesses.nodes[node].journal == VOUCH_YES &&", "")]),
     "intact-former-incarnations": ("keeps_journal", "a new incarnation hides a rollback", [

@@ -97,6 +97,10 @@ void invariants_start(void)
 		  "%s starts an incarnation that is not recorded, or has "
 		  "another directory",
 		  NAME(node));
+	/* A monitor may restart its server after the mark was deleted. */
+	if (!mark && truths[node].damaged_ms &&
+	    strcmp(self->action, "monitor") == 0)
+		return;
 	INVARIANT("incarnation",
 		  wal_reaches(server->data.written, number_of(mark, "timeline"),
 			      number_of(mark, "lsn")) &&
