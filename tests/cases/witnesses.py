@@ -570,6 +570,42 @@ def _(d: Evidence) -> None:
     d["witnesses"]["nodes"][2] = {"earlier_release": "yes"}
 
 
+def half_offline() -> Evidence:
+    """n3 and n4 are off."""
+    d = synchronous()
+    d["nodes"].append(old.node("n4", 4, online="no"))
+    return d
+
+
+@case("earlier-releases-offline-beside-an-uninterrupted-primary", "veto 710", half_offline)
+def _(d: Evidence) -> None:
+    """Rule 700 holds, because n3 and n4 would have needed the receipt of n1."""
+    uninterrupted(d, 0, 1)
+    d["witnesses"]["nodes"][2:] = [{"earlier_release": "yes"}, {"earlier_release": "yes"}]
+
+
+@case("earlier-releases-offline-after-a-fencing", "veto 700", old.fenced)
+def _(d: Evidence) -> None:
+    """n1 and n4 may have continued as a minority."""
+    d["nodes"].append(old.node("n4", 4, online="no"))
+    uninterrupted(d, 1, 2)
+    d["witnesses"]["nodes"][0] = {"earlier_release": "yes"}
+    d["witnesses"]["nodes"].append({"earlier_release": "yes"})
+
+
+@case("all-members-beside-a-stopped-member-that-missed-a-push", "permit", old.all_crashed)
+def _(d: Evidence) -> None:
+    """n2 does not testify, because it has not seen the replaced CIB. But it has lost no storage."""
+    d["witnesses"]["doubted"] = 1
+    d["witnesses"]["nodes"][1]["generation"] = 0
+
+
+@case("all-members-beside-a-former-member", "permit", old.same_holder)
+def _(d: Evidence) -> None:
+    """n4 is no longer a member, and need not testify."""
+    d["nodes"].append(old.node("n4", 4, online="no"))
+
+
 def with_fourth() -> Evidence:
     """n1 was fenced. n4 is online, and has no records."""
     d: Evidence = old.fenced()

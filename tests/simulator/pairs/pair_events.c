@@ -130,6 +130,16 @@ static unsigned majority_find(void)
 	return 2 * __builtin_popcount(nodes) > sim_node_count ? nodes : 0;
 }
 
+/* A grant needs the journals of a majority. */
+static int can_store(unsigned nodes)
+{
+	int count = 0;
+
+	EACH_NODE (node, nodes)
+		count += !sim_disk_error(node);
+	return 2 * count > sim_node_count;
+}
+
 static const char *outage_examine(void)
 {
 	const int64_t end = sim_now() + OUTAGE_MS;
@@ -147,6 +157,8 @@ static const char *outage_examine(void)
 	if (sim_primary() != SIM_NO_NODE &&
 	    (majority_find() & NODE(sim_primary())))
 		return "a primary that cannot commit";
+	if (!can_store(majority_find()))
+		return "no majority with a working disk";
 	EACH_NODE (node, majority_find()) {
 		if (pg_servers[node].run.id && !pg_servers[node].run.hang &&
 		    !pg_servers[node].faults.rejects_members &&
