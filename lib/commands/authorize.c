@@ -199,6 +199,12 @@ static void done_say(struct override *it, struct vouch_summary *summary)
 		vouch__summary_say(summary, "",
 				   "The override expires when a node joins or "
 				   "leaves the cluster, or is promoted.");
+		vouch__summary_say(
+			summary, "",
+			"If half of the members are offline, start %s only "
+			"while the next primary is online. Otherwise that "
+			"primary's commits can be lost.",
+			override->node);
 		next_say(it, summary);
 	}
 }

@@ -20,6 +20,8 @@
 	    "starting or promoting a server manually") \
 	ROW(FALSE_FENCING, "false fencing with k=0", \
 	    "accepting data loss while a primary with `k=0` is only suspended") \
+	ROW(ASSERTED_MAJORITY, "an assertion in place of a majority", \
+	    "`vouch assert-down` in place of a majority") \
 	ROW(BUDGET, "more than k members have lost their storage", \
 	    "at most `k` members have lost or reverted their storage") \
 	ROW(COLD_START, "a rollback at a restart of all nodes", \

@@ -88,6 +88,22 @@ static void amendment_check(const struct version *it)
 		  it->grant.amendment.number, it->grant.k, last->commit);
 }
 
+/* An interrupted request may promote the server after the node's next decision.
+ * That promotion and its commits then belong to the new grant. */
+static void claim_begin(struct version *it)
+{
+	struct version *late = grant_in_force(it->node);
+
+	truths[it->node].claim = it;
+	if (!late || it->node != sim_here() ||
+	    strcmp(self->action, "promote") != 0)
+		return;
+	it->was_promoted = 1;
+	it->has_acknowledged = late->has_acknowledged;
+	late->has_acknowledged = 0;
+	truths[it->node].promoted = it;
+}
+
 static struct version *version_take(const struct vouch_cluster_grant *grant)
 {
 	struct version *it = version_find(grant->epoch, grant->request_id,
@@ -115,7 +131,7 @@ static struct version *version_take(const struct vouch_cluster_grant *grant)
 		  "%s has recorded a grant that %s has not made",
 		  NAME(sim_here()), grant->holder);
 	if (it->claim == it)
-		truths[it->node].claim = it;
+		claim_begin(it);
 	else
 		amendment_check(it);
 	return it;
@@ -135,12 +151,19 @@ void invariants_claim(const struct vouch_cluster_grant *grant)
 		duty_amend(it);
 }
 
-/* Another incarnation cannot know what the claimant has acknowledged. */
+/* Another incarnation cannot know what the claimant has acknowledged. Any
+ * journal may void a claim that the majority of a later grant has not stored.
+ */
 static void void_check(const struct version *claim)
 {
 	VOUCH_OWNED_JSON(file) =
 		line_parse(state_text(sim_here(), VOUCH_FILE_INCARNATION));
 
+	for (const struct version *it = versions; it; it = it->previous)
+		if (it->grant.follows &&
+		    it->grant.follows < claim->grant.epoch &&
+		    claim->grant.epoch < it->grant.epoch)
+			return;
 	INVARIANT("outcome",
 		  !file || is_tampered(sim_here(), self->began_ms) ||
 			  strcmp(vouch__json_text(file, "incarnation"),
