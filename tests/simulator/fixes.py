@@ -66,7 +66,7 @@ FIXES = {
         [returns("lib/authority/recovery.c", "vouch__grant_settle", "VOUCH_OK"), returns("lib/authority/recovery.c", "transition_visit", "0")]),
     "incomplete-record": Fix(
         "7a8844c6", "page-cache", "A primary that crashed within a long WAL record seems to be behind its standbys.", OUTAGE,
-        [returns("lib/evidence/collect_local.c", "part_count")]),
+        [returns("lib/evidence/collect_local.c", "vouch__collect_partial_record")]),
     "rejecting-standby": Fix(
         "6e777b09", "workload", "After a crash in a batch job, no standby opens, and none can report its WAL position.", OUTAGE,
         [returns("lib/standby/own_report.c", "vouch__report_review", "0")]),
