@@ -214,13 +214,15 @@ static int text_tell(struct vouch_context *context, char text[VOUCH_NOTES_SIZE],
 	return 1;
 }
 
-/* Another program of this node may have withdrawn the report meanwhile. */
+/* A start may have withdrawn these records since they were read (P6-S1). */
 static int is_outdated(struct vouch_context *context, const struct own *server)
 {
-	struct vouch_file_report now;
+	struct own now = { 0 };
 
-	vouch__file_report_read(context->config, &now);
-	return now.end_lsn != server->report.end_lsn;
+	own_read(context, &now);
+	return now.report.end_lsn != server->report.end_lsn ||
+	       now.stopped.end.condition != server->stopped.end.condition ||
+	       now.down.condition != server->down.condition;
 }
 
 void vouch__peer_positions_tell(struct vouch_context *context,

@@ -8,6 +8,7 @@
 #include "evidence/evidence_json.h"
 #include "records/peers/server_states.h"
 #include "records/peers/peer_positions.h"
+#include "storage/state_file.h"
 
 static char published[VOUCH_NOTES_SIZE];
 
@@ -73,6 +74,54 @@ static void a_start_takes_it_back(void **state)
 	assert_int_equal(down.condition, VOUCH_ABSENT);
 	vouch__down_parse(published, &down);
 	assert_int_equal(down.condition, VOUCH_ABSENT);
+}
+
+static const struct vouch_config *starting;
+
+/* A start withdraws the records just before this publication arrives. */
+static enum vouch_error_code publish_late(struct vouch_cluster *of,
+					  struct vouch_deadline deadline,
+					  const char *text,
+					  struct vouch_error *error)
+{
+	VOUCH_TRY(vouch__state_forget(starting, VOUCH_FILE_STOPPED, error));
+	VOUCH_TRY(vouch__state_forget(starting, VOUCH_FILE_DOWN, error));
+	return publish(of, deadline, text, error);
+}
+
+static void a_late_publication_is_corrected(void **state)
+{
+	static const struct vouch_cluster_ops late = { .notes_tell =
+							       publish_late };
+	static const struct vouch_stop_record record = {
+		.end = { .condition = VOUCH_PRESENT,
+			 .incarnation = "i1",
+			 .epoch = 1,
+			 .timeline = 1,
+			 .end_lsn = 8192 }
+	};
+	struct fixture *it = *state;
+	struct vouch_context context = {
+		.config = &it->config,
+		.engine = vouch__engine_find("postgresql"),
+		.cluster_ops = &late,
+		.cluster = (struct vouch_cluster *)(void *)published,
+	};
+
+	starting = &it->config;
+	assert_int_equal(vouch__journal_open(&it->config, 1, &context.journal,
+					     &it->error),
+			 VOUCH_OK);
+	assert_int_equal(vouch__stopped_write(&it->config, &record, &it->error),
+			 VOUCH_OK);
+	published[0] = '\0';
+	vouch__peer_positions_tell(&context, vouch__deadline_in(1000));
+	assert_non_null(strstr(published, "\"granted\""));
+	assert_null(strstr(published, "\"stopped\""));
+	leave_down(it);
+	vouch__peer_positions_tell(&context, vouch__deadline_in(1000));
+	assert_null(strstr(published, "\"down\""));
+	vouch__journal_close(context.journal);
 }
 
 /* What the evidence has of n2's operations, where n2 published that it is down
@@ -150,6 +199,7 @@ int main(void)
 	cmocka_unit_test_setup_teardown(name, fixture_setup, fixture_teardown)
 		TEST(what_is_recorded_is_read),
 		TEST(a_start_takes_it_back),
+		TEST(a_late_publication_is_corrected),
 		TEST(a_standby_that_is_down_is_no_running_one),
 		TEST(a_primary_is_never_taken_for_one),
 	};
