@@ -17,6 +17,7 @@ enum expectation {
 	CONTRACT,     /* it also sets k */
 	INTERRUPTION, /* a node fails at a milestone, and the others continue */
 	RETURN,	      /* health returns with the machines and links */
+	STANDBY,      /* the same, but the cause hits a standby */
 	REPAIR,	      /* it returns after the administrator's repairs */
 	RECOVERY,     /* the schedule ends with the usual repairs */
 };
@@ -35,6 +36,8 @@ static const struct incident {
 	{ NULL, "contract-set", CONTRACT, 2 },
 	{ NULL, "switchover,server-crash", INTERRUPTION, 4 },
 	{ NULL, "blackout,fence,refresh,cleanup,maintenance,resource-disable,cut,rejoin,manual-stop,kill,server-crash-in-record", RETURN, 4 },
+	{ NULL, "backup-restored,backup-restored-in-place,foreign-timeline,rollback,reinstall", STANDBY, 2 },
+	{ NULL, "record-damaged,attributes-erased", STANDBY, 2 },
 	{ "cib-save-and-push", "switchover,contract-set,server-crash,bootstrap", REPAIR, 3 },
 	{ "replay-delay,subtransactions", "server-crash,restart,switchover", REPAIR, 1 },
 	{ "collation-change,state-file-damaged,other-file-damaged", "server-crash,restart,switchover", RECOVERY, 2 },
@@ -100,7 +103,9 @@ static void interruption_add(struct schedule *schedule)
 static int incident_add(struct schedule *schedule)
 {
 	const struct incident *it = incident_draw();
-	const int node = sim_chance(70) ? NODE_PRIMARY : NODE_STANDBY;
+	const int node = sim_chance(70) && it->expectation != STANDBY
+				 ? NODE_PRIMARY
+				 : NODE_STANDBY;
 	struct step *step;
 	int wait_ms = 0;
 
@@ -120,6 +125,8 @@ static int incident_add(struct schedule *schedule)
 	if (it->expectation == ABSENCE || it->expectation == RESTART)
 		expectation_add(schedule, "expect-service",
 				it->expectation == RESTART);
+	if (it->expectation == STANDBY)
+		step->target.value = sim_random(1000);
 	if (step->event == event_find("contract-set"))
 		step->target.value = k_draw(schedule);
 	if (it->expectation == SUCCESS || it->expectation == CONTRACT)

@@ -153,6 +153,20 @@ static enum vouch_error_code old_remove(const struct vouch_config *config,
 	return pg_leave("engine.old_remove done", VOUCH_OK);
 }
 
+/* These are typical lines of pg_basebackup, pg_rewind and pgBackRest. */
+static void progress_print(vouch_tell *report)
+{
+	static const char *const lines[] = {
+		"waiting for checkpoint",
+		"0/8192 kB (0%), 0/1 tablespace",
+		"restore file base/1/1259 (8KB, 37.50%)",
+		"8192/8192 kB (100%) copied",
+	};
+
+	for (size_t i = 0; report && i < VOUCH_COUNT(lines); i++)
+		report(lines[i]);
+}
+
 /* The result has the WAL that the source had flushed when the transfer ended.
  */
 static enum vouch_error_code transfer(const struct vouch_member *member,
@@ -202,6 +216,7 @@ static enum vouch_error_code copy_draft(const struct vouch_files *files,
 					struct vouch_pg_places *places)
 {
 	(void)places;
+	progress_print(clone->report);
 	if (clone->in_place)
 		VOUCH_TRY(old_remove(files->config, files->error));
 	return draft_make(clone->standby ? clone->standby : clone->primary,
@@ -216,8 +231,9 @@ static enum vouch_error_code rewind_draft(const struct vouch_config *config,
 					  vouch_tell *report,
 					  struct vouch_error *error)
 {
-	(void)places, (void)fork_lsn, (void)report;
+	(void)places, (void)fork_lsn;
 	VOUCH_TRY(admin_vacancy_check(config, error));
+	progress_print(report);
 	if (in_place)
 		VOUCH_TRY(old_remove(config, error));
 	return draft_make(member, deadline, error);

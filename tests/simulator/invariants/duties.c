@@ -68,6 +68,12 @@ void duty_start(void)
 				  (uint64_t)pg_servers[node].run.contract.k,
 		  "%s starts with a contract that it has not recorded",
 		  NAME(node));
+	/* Only a node that has run an earlier release may lack this record. */
+	INVARIANT("start",
+		  state_text(node, VOUCH_FILE_MODULE_REQUIRED) ||
+			  truths[node].damaged_ms,
+		  "%s starts, but could be promoted without the server module",
+		  NAME(node));
 }
 
 /* Otherwise the late request of a killed command could replace a later one. */

@@ -117,6 +117,8 @@ static const char *files_defect(int node, int primary)
 	VOUCH_OWNED_JSON(mark) = line_parse(state_text(node, VOUCH_FILE_MARK));
 	VOUCH_OWNED_JSON(noted) =
 		line_parse(state_text(node, VOUCH_FILE_NOTED));
+	VOUCH_OWNED_JSON(collations) =
+		line_parse(state_text(node, VOUCH_FILE_TEXT_ORDER));
 	struct json_object *positions = json_object_object_get(noted, "nodes");
 
 	VOUCH_EACH (row, passing, VOUCH_COUNT(passing))
@@ -137,7 +139,7 @@ static const char *files_defect(int node, int primary)
 			"%s has no recent position of %s", NAME(node),
 			NAME(other));
 	}
-	REQUIRE(node == primary || state_text(node, VOUCH_FILE_TEXT_ORDER),
+	REQUIRE(node == primary || collations,
 		"%s has not recorded the collations", NAME(node));
 	REQUIRE(state_text(node, VOUCH_FILE_MODULE_REQUIRED) ||
 			!pg_has_module(&pg_servers[node].run),

@@ -323,6 +323,22 @@ static int version_raise(struct sim_target target)
 	return 1;
 }
 
+/* The controller erases the attributes of a node that has left, and the erasure
+ * may arrive after that node has returned. An even value erases only the score.
+ */
+static int attributes_erase(struct sim_target target)
+{
+	struct attributes *own = &daemons[target.node].attributes;
+
+	if (!cib_is_current(target.node))
+		return 0;
+	own->has_score = own->score = 0;
+	if (target.value % 2)
+		*own = (struct attributes){ .shuts_down = own->shuts_down };
+	cib_publish(target.node, 1);
+	return 1;
+}
+
 static int configuration_save(struct sim_target target)
 {
 	if (editor_find(target.node) != target.node)
@@ -351,6 +367,7 @@ static const struct sim_event events[] = {
 	{ "ring-unsynced", 5, ring_unsynced_begin, NULL, 0 },
 	{ "cib-unresponsive", 3, unresponsive_begin, unresponsive_end, 0 },
 	{ "attrd-fails", 0, without_attrd_begin, without_attrd_end, 0 },
+	{ "attributes-erased", 0, attributes_erase, NULL, 0 },
 	{ "cib-save-and-push", 6, configuration_save, configuration_push, 0 },
 	{ "cib-edit", 4, version_raise, NULL, 1 },
 	{ "notifications-lost", 8, unnotified_begin, unnotified_end, 0 },

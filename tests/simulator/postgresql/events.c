@@ -317,6 +317,29 @@ static int backup_restore(struct sim_target target)
 	return 1;
 }
 
+/* A running standby finds another server's timeline in the WAL archive. That
+ * timeline begins before the end of the standby's WAL. */
+static int timeline_stray(struct sim_target target)
+{
+	struct pg_server *server = in_phase(target.node, PG_STANDBY);
+	const struct pg_record *fork = server ? server->data.replayed : NULL;
+
+	if (!server)
+		return 0;
+	oracle_storage_lose(target.node, 0);
+	for (int i = 0; i <= target.value % 16 && fork->previous; i++)
+		fork = fork->previous;
+	server->data.written = server->data.flushed = server->data.replayed =
+		pg_timeline_begin(fork,
+				  server->data.written->timeline->number + 1);
+	server->data.part_end = 0;
+	server->run.received = server->data.written->end;
+	server->run.receiver.session = 0;
+	outage_cause_add(CAUSE_BACKUP);
+	pg_changed();
+	return 1;
+}
+
 /* The files are overwritten, so the data directory keeps its identity. */
 static int backup_overwrite(struct sim_target target)
 {
@@ -359,6 +382,7 @@ static const struct sim_event events[] = {
 	{ "tablespace-emptied", 0, files_lose, NULL, 0 },
 	{ "backup-restored", 3, backup_restore, NULL, 0 },
 	{ "backup-restored-in-place", 0, backup_overwrite, NULL, 0 },
+	{ "foreign-timeline", 0, timeline_stray, NULL, 0 },
 	{ "tables-dropped", 2, tables_drop, NULL, 0 },
 	{ "subtransactions", 8, overflow_begin, overflow_end, 1 },
 	{ "bulk-load", 3, bulk_load, NULL, 1 },

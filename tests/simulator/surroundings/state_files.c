@@ -66,6 +66,21 @@ static int other_file_damage(struct sim_target target)
 	return 0;
 }
 
+/* Beside a primary, vouch itself rebuilds each of these files. The record of a
+ * veto stands for one that was left over. */
+static int record_damage(struct sim_target target)
+{
+	static const char *const paths[] = { STATE "/mark", STATE "/noted",
+					     STATE "/text-order",
+					     STATE "/refusal" };
+	const char *path = paths[(size_t)target.value % VOUCH_COUNT(paths)];
+
+	sim_trace(target.node, "%s is overwritten", path);
+	invariants_file_damage(target.node);
+	sim_file_write(target.node, path, GARBAGE);
+	return 1;
+}
+
 /* Only a new history writes this file, so only scripts have this event. */
 static int joined_damage(struct sim_target target)
 {
@@ -232,6 +247,7 @@ static int file_store(struct sim_target target)
 static const struct sim_event events[] = {
 	{ "state-file-damaged", 6, file_damage, NULL, 0 },
 	{ "other-file-damaged", 2, other_file_damage, NULL, 0 },
+	{ "record-damaged", 0, record_damage, NULL, 0 },
 	{ "anew-joined-damaged", 0, joined_damage, NULL, 0 },
 	{ "journal-damaged", 0, journal_damage, NULL, 0 },
 	{ "state-unmounted", 0, state_unmount, NULL, 0 },
