@@ -7,7 +7,15 @@ set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 failed=0
 
-simulate() { "${TOP_BUILDDIR:-$here/../../build/tree}/tests/simulator/simulate" "$@" 2>&1; }
+# If SCRIPTS_KEPT names a directory, a test only writes its scripts there, for `mutate`.
+simulate() {
+	if [ -z "${SCRIPTS_KEPT:-}" ]; then
+		"${TOP_BUILDDIR:-$here/../../build/tree}/tests/simulator/simulate" "$@" 2>&1
+		return
+	fi
+	while [ $# -gt 1 ] && [ "$1" != --script ]; do shift; done
+	[ $# -lt 2 ] || cat "$2" >"$(mktemp -p "$SCRIPTS_KEPT")"
+}
 
 # Prints SEED, or else a seed from the commit's hash. That seed lies above those of CI, and below those with the server module.
 first_seed() {
