@@ -123,6 +123,19 @@ durability_of(const struct vouch_config *config,
 		       : VOUCH_NOT_DURABLE;
 }
 
+/* Returns an offline member that nobody has declared down, or NULL. Such a
+ * member may start at any time, so no assertion replaces a majority beside it.
+ */
+static const char *startable_find(const struct vouch_config *config,
+				  const struct vouch_majority_facts *facts)
+{
+	for (uint32_t i = 0; i < config->member_count; i++)
+		if (!(facts->online >> i & 1) &&
+		    facts->storage.members[i].asserted != VOUCH_YES)
+			return config->members[i].name;
+	return NULL;
+}
+
 /* Returns true if a grant with these lists would be durable once each online
  * member has confirmed it. */
 static int is_possible(const struct vouch_config *config,
@@ -131,7 +144,8 @@ static int is_possible(const struct vouch_config *config,
 {
 	struct vouch_storage supposed = facts->storage;
 
-	supposed.is_overdue = VOUCH_YES;
+	if (!startable_find(config, facts))
+		supposed.is_overdue = VOUCH_YES;
 	for (uint32_t i = 0; i < config->member_count; i++)
 		if ((facts->online >> i & 1) &&
 		    supposed.members[i].journal == VOUCH_JOURNAL_LACKS)
@@ -322,12 +336,8 @@ static enum vouch_error_code minority_report(const struct waiting *it,
 					     enum vouch_majority_need need)
 {
 	char assertion[VOUCH_TEXT_SIZE] = "";
-	const char *offline = NULL;
+	const char *offline = startable_find(it->context->config, &it->facts);
 
-	for (uint32_t i = 0; !offline && i < it->nodes.facts.count; i++)
-		if (!(it->facts.online >> i & 1) &&
-		    it->facts.storage.members[i].asserted != VOUCH_YES)
-			offline = name_of(it, i);
 	if (!offline)
 		return vouch__error_set(
 			it->error, code,
@@ -396,7 +406,8 @@ static enum vouch_error_code reports_await(struct waiting *it)
 	       is_possible(it->context->config, it->lists, &it->facts) &&
 	       vouch__wait(patience, PAUSE_MS))
 		reports_read(it, patience);
-	it->facts.storage.is_overdue = VOUCH_YES;
+	if (!startable_find(it->context->config, &it->facts))
+		it->facts.storage.is_overdue = VOUCH_YES;
 	return VOUCH_OK;
 }
 

@@ -201,9 +201,9 @@ static void done_say(struct override *it, struct vouch_summary *summary)
 				   "leaves the cluster, or is promoted.");
 		vouch__summary_say(
 			summary, "",
-			"If half of the members are offline, start %s only "
-			"while the next primary is online. Otherwise that "
-			"primary's commits can be lost.",
+			"If another member is offline or has a failed disk, "
+			"start %s only while the next primary is online. "
+			"Otherwise that primary's commits can be lost.",
 			override->node);
 		next_say(it, summary);
 	}

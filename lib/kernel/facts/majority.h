@@ -54,7 +54,7 @@ struct vouch_member_storage {
 
 /* The members are in the order of the configuration. */
 struct vouch_storage {
-	enum vouch_answer is_overdue; /* the claimant has stopped waiting */
+	enum vouch_answer is_overdue; /* only assertions can still help */
 	uint32_t count;
 	struct vouch_member_storage members[VOUCH_NODES_MAX];
 };

@@ -1318,7 +1318,7 @@ static int informs_all(evidence_t *e)
 		else if (!no(e->nodes[i].unclean))
 			return 0;
 	}
-	able = asserted | (w.online & (e->witnesses.count == 0 || is_by_operator ? ~0u : w.whole_journal | w.added));
+	able = w.online & (e->witnesses.count == 0 || is_by_operator ? ~0u : w.whole_journal | w.added);
 	for (int i = 0; i < 2; i++)
 		if (size_of(sets[i]) > 2 && (sets[i] & ~w.online & ~asserted) && size_of(sets[i] & able) <= size_of(sets[i] & ~able))
 			return 0;
