@@ -18,6 +18,7 @@
 #include "records/authority/cluster_records.h"
 #include "records/history/major_upgrade.h"
 #include "records/history/present_history.h"
+#include "records/peers/peer_positions.h"
 #include "records/peers/server_states.h"
 #include "resource/worker/jobs.h"
 #include "standby/rejoin.h"
@@ -372,6 +373,9 @@ static int new_history_join(struct agent *agent, struct vouch_context *context,
 		joined_note(agent, history->epoch);
 		return 0;
 	}
+	/* A damaged record of the old history would veto the new history's
+	 * first primary, and only a primary could repair that record. */
+	AGENT_WARN(vouch__peer_positions_damage_discard(config, &warning));
 	return !vouch__new_history_continues(history, directory) &&
 	       old_one_settle(agent, context, history, directory, down);
 }

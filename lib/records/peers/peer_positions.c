@@ -277,6 +277,24 @@ enum vouch_error_code vouch__peer_positions_raise(
 	return code;
 }
 
+enum vouch_error_code
+vouch__peer_positions_damage_discard(const struct vouch_config *config,
+				     struct vouch_error *error)
+{
+	struct positions all;
+	VOUCH_OWNED_FD(directory) = -1;
+
+	if (!vouch__peer_positions_are_damaged(config))
+		return VOUCH_OK;
+	VOUCH_TRY(vouch__state_lock(config, &directory, error));
+	(void)!notes_read_at(config, directory, &all, VOUCH_IGNORED);
+	VOUCH_EACH (note, all.noted, config->member_count)
+		if (VOUCH_IS_DAMAGED(*note))
+			*note = (struct vouch_noted){ 0 };
+	return vouch__state_store_at(config, directory, VOUCH_FILE_NOTED,
+				     &shape, &all, error);
+}
+
 int vouch__peer_positions_is_due(const struct vouch_config *config)
 {
 	return vouch__state_is_older(config, VOUCH_FILE_NOTED, VOUCH_PEER_POSITIONS_EVERY_S);

@@ -29,6 +29,10 @@ int vouch__has_caught_up(const struct vouch_probe *probe,
 			 const struct vouch_probe *primary);
 /* Returns true if the file is unreadable, or has a damaged entry. */
 int vouch__peer_positions_are_damaged(const struct vouch_config *config);
+/* Call this only while the node's data predates the cluster's history. */
+VOUCH_MUST_CHECK enum vouch_error_code
+vouch__peer_positions_damage_discard(const struct vouch_config *config,
+				     struct vouch_error *error);
 enum { VOUCH_PEER_POSITIONS_EVERY_S = 60 };
 /* 1 when nobody looked for VOUCH_PEER_POSITIONS_EVERY_S by this node's clock, or nothing
  * tells when. Says only whether to look; no decision knows it. */
