@@ -95,8 +95,8 @@ int fact_veto_may_end(const struct agent_run *run)
 		(run->config->retry_after_veto || refusal.in_passing));
 }
 
-/* This node gets its turn back, because a candidate that cannot record its own
- * failure keeps its score. */
+/* This node goes first, because a candidate that cannot record its own failure
+ * keeps its score, and a node that was vetoed later may have kept its turn. */
 void step_retry_offer(struct agent_run *run)
 {
 	struct vouch_refusal refusal;
@@ -104,9 +104,7 @@ void step_retry_offer(struct agent_run *run)
 	agent_run_recover(run, VOUCH_RECOVERY_RETRIES,
 			  veto_again_text(run->agent));
 	if (vouch__refusal_read(run->config, &refusal, VOUCH_IGNORED) ==
-		    VOUCH_OK &&
-	    vouch__next_candidate_read(run->config, refusal.epoch) ==
-		    VOUCH_CANDIDATE_SPENT)
+	    VOUCH_OK)
 		AGENT_WARN(vouch__next_candidate_write(
 			run->config, refusal.epoch, VOUCH_CANDIDATE_FIRST,
 			&warning));
