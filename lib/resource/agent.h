@@ -140,6 +140,8 @@ const struct vouch_member *agent_other_candidate(const struct agent *agent);
 const struct vouch_member *agent_other_demoted(const struct agent *agent);
 /* Returns true if this notification has no news for the agent. */
 int agent_notify_is_idle(void);
+/* Returns true if the clone's meta attribute `notify` is false. */
+int agent_notify_is_off(void);
 int agent_is_before_return(void);
 /* Returns true for that notification. A NULL `operation` matches any. */
 int agent_notify_is(const char *type, const char *operation);

@@ -44,14 +44,20 @@ static const char *meta(const char *name)
 	return value && value[0] != '\0' ? value : NULL;
 }
 
-static int meta_is_well(void)
+int agent_notify_is_off(void)
 {
 	const char *notify = meta("OCF_RESKEY_CRM_meta_notify");
+
+	return notify && vouch__text_answer(notify) != VOUCH_YES;
+}
+
+static int meta_is_well(void)
+{
 	const char *most = meta("OCF_RESKEY_CRM_meta_promoted_max");
 
 	if (!most)
 		most = meta("OCF_RESKEY_CRM_meta_master_max");
-	if (notify && vouch__text_answer(notify) != VOUCH_YES) {
+	if (agent_notify_is_off()) {
 		agent_reason("meta attribute 'notify' must be true, or "
 			     "Pacemaker may try the wrong standby first. Run: "
 			     "crm_resource --resource CLONE --meta "

@@ -141,6 +141,10 @@ void step_failure_report(struct agent_run *run)
 void agent_promotion_finish(struct agent_run *run)
 {
 	if (run->state == AGENT_PRIMARY) {
+		/* No notification raises the score then, and the former
+		 * primary could win Pacemaker's next transition. */
+		if (agent_notify_is_off())
+			vouch__score_offer(run->context, run->agent->deadline);
 		agent_backlog_request(run);
 		agent_crash_loop_promoted(run->agent, run->attempt.timeline);
 	} else {
