@@ -162,10 +162,9 @@ static int continues(int node, struct json_object *before,
 void positions_compare(const char *what, struct json_object *before,
 		       struct json_object *entries)
 {
-	/* A member may have been added since this action began. */
+	/* A member may have been added or removed since this action began. */
 	const char *given = getenv("OCF_RESKEY_members");
-	const char *members =
-		given ? given : sim_resource_parameter(sim_here(), "members");
+	const char *members = sim_resource_parameter(sim_here(), "members");
 
 	EACH_NODE (node, ALL_NODES & ~NODE(sim_here())) {
 		struct json_object *old =
@@ -173,7 +172,8 @@ void positions_compare(const char *what, struct json_object *before,
 		struct json_object *it =
 			json_object_object_get(entries, NAME(node));
 
-		if (!old || (!it && (!members || !strstr(members, NAME(node)))))
+		if (!old || (!it && (!members || !strstr(members, NAME(node)) ||
+				     (given && !strstr(given, NAME(node))))))
 			continue;
 		INVARIANT(
 			"position",

@@ -63,6 +63,7 @@ static void result_report(int origin, intptr_t index)
 	it->completed_ms = sim_wall_clock(origin);
 	ring->cib.fencings[index] = (uint8_t)it->result;
 	if (it->result == SUCCEEDED) {
+		invariants_fencing(it->target);
 		success_record(ring, it->target);
 	} else {
 		ring->transition.fencing_failures++;
@@ -166,7 +167,6 @@ void fencer_confirm(int origin, int target)
 {
 	const int index = fencing_add(origin, target);
 
-	invariants_fencing(target);
 	fencings[index].is_manual = 1;
 	fencings[index].result = SUCCEEDED;
 	daemons[origin].ring->transition.is_outdated = 1;
