@@ -157,6 +157,16 @@ void budget_storage_lose(int node, int is_reverted)
 	losses_count();
 }
 
+unsigned budget_lost(void)
+{
+	unsigned lost = 0;
+
+	EACH_NODE (node, ALL_NODES)
+		if (members[node].has_lost_storage)
+			lost |= NODE(node);
+	return lost;
+}
+
 void budget_grant(int k)
 {
 	granted_k = k;

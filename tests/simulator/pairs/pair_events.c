@@ -3,6 +3,7 @@
  * one JSON object after the word "observed", which histories.py reads. */
 #include "authority/gate.h"
 #include "authority/receipts.h"
+#include "exceptions.h"
 #include "judge/judge.h"
 #include "pacemaker/daemons.h"
 #include "postgresql/server.h"
@@ -140,6 +141,14 @@ static int can_store(unsigned nodes)
 	return 2 * count > sim_node_count;
 }
 
+static int can_store_all(void)
+{
+	EACH_NODE (node, ALL_NODES)
+		if (sim_disk_error(node))
+			return 0;
+	return 1;
+}
+
 static const char *outage_examine(void)
 {
 	const int64_t end = sim_now() + OUTAGE_MS;
@@ -159,6 +168,10 @@ static const char *outage_examine(void)
 		return "a primary that cannot commit";
 	if (!can_store(majority_find()))
 		return "no majority with a working disk";
+	/* Only the answers of all members make up for a lost journal. */
+	if (!can_store(majority_find() & ~budget_lost()) &&
+	    !can_store_all())
+		return "one disk has failed, and another was lost";
 	EACH_NODE (node, majority_find()) {
 		if (pg_servers[node].run.id && !pg_servers[node].run.hang &&
 		    !pg_servers[node].faults.rejects_members &&
