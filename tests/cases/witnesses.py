@@ -537,11 +537,18 @@ def _(d: Evidence) -> None:
     left_alone(d, by_majority="no", voters=3)
 
 
-@case("asynchronous-primary-alone-by-an-assertion", "permit", asynchronous)
+@case("asynchronous-primary-alone-by-one-assertion", "veto 710", asynchronous)
 def _(d: Evidence) -> None:
-    """The operator answers for n2."""
+    """The operator answers for n2, but n3 may start at any time."""
     left_alone(d, by_majority="no", voters=3)
     declare_down(d, "n2")
+
+
+@case("asynchronous-primary-alone-by-an-assertion", "permit", asynchronous)
+def _(d: Evidence) -> None:
+    """The operator answers for both other members."""
+    left_alone(d, by_majority="no", voters=3)
+    declare_down(d, "n2", "n3")
 
 
 @case("synchronous-primary-alone-by-an-assertion", "veto 700", synchronous)

@@ -40,7 +40,8 @@ def offline_majority(c):
     c.until("n1 has no quorum", lambda: c.sh("n1", "corosync-quorumtool -e 1", check=False).returncode == 0)
     c.until("n2 and n3 were not fenced", lambda: c.findings("n1", "crm_mon -1", "OFFLINE: [ n2 n3 ]"))
     c.until("n1 still counts on a standby", lambda: c.it.sql("n1", "SELECT count(*) FROM pg_stat_replication") == "0")
-    c.unblocks("They could start together", "vouch assert-down", LOWER, "n1", values={"TEXT": "test"})
+    c.sh("n1", "vouch assert-down n2 --reason=test")
+    c.unblocks("no majority of the members is online", "vouch assert-down", LOWER, "n1", values={"TEXT": "test"})
 
 
 CASES = (no_contract, unfinished_change, only_corosync, offline_majority)

@@ -106,10 +106,23 @@ static void each_set(const char *name, uint32_t count, uint32_t size,
 	}
 }
 
+/* The search never advises fencing a node in order to declare it down. */
+static int fences_and_asserts(const struct vouch_change *set, uint32_t size)
+{
+	VOUCH_EACH (one, set, size)
+		VOUCH_EACH (other, set, size)
+			if ((one->kind == VOUCH_CHANGE_FENCE ||
+			     one->kind == VOUCH_CHANGE_CONFIRM) &&
+			    other->kind == VOUCH_CHANGE_ASSERT &&
+			    one->node == other->node)
+				return 1;
+	return 0;
+}
+
 static void permits_nothing(const char *name, const struct vouch_change *set,
 			    uint32_t size)
 {
-	if (permits(set, size))
+	if (!fences_and_asserts(set, size) && permits(set, size))
 		fail_msg("%s: a smaller set, of %u, permits", name, size);
 }
 

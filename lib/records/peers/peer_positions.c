@@ -287,6 +287,7 @@ vouch__peer_positions_damage_discard(const struct vouch_config *config,
 	if (!vouch__peer_positions_are_damaged(config))
 		return VOUCH_OK;
 	VOUCH_TRY(vouch__state_lock(config, &directory, error));
+	/* After an error, every entry is damaged. */
 	(void)!notes_read_at(config, directory, &all, VOUCH_IGNORED);
 	VOUCH_EACH (note, all.noted, config->member_count)
 		if (VOUCH_IS_DAMAGED(*note))
