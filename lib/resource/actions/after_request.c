@@ -3,6 +3,7 @@
  * These are the facts and the steps with which monitors, notifications and
  * jobs follow up on a vetoed promotion (P6-F3).
  */
+#include "records/authority/cluster_records.h"
 #include "records/authority/veto_records.h"
 #include "resource/machine/run.h"
 #include "resource/veto_checks.h"
@@ -153,15 +154,29 @@ void step_instead_offer(struct agent_run *run)
 			     : AGENT_COULD_REPLACE;
 }
 
-/* The last primary's absence was a temporary cause. Another failure also must
- * not block the node whose turn it is. */
+/* That claim may be void by now, which only this node could know. */
+static int has_last_claim(const struct agent_run *run)
+{
+	VOUCH_LOCAL(struct vouch_granted, granted);
+	const struct vouch_cluster_grant *last;
+
+	/* After an error the list still has the grants that could be read. */
+	(void)!vouch__granted_read(run->context, run->agent->deadline, granted,
+				   VOUCH_IGNORED);
+	last = VOUCH_LAST_GRANT(granted, AT_ALL);
+	return last && strcmp(last->holder, run->config->node) == 0;
+}
+
+/* The absence of the last primary or claimant was a temporary cause. Another
+ * failure also must not block the node whose turn it is. */
 int fact_may_replace_candidate(const struct agent_run *run)
 {
 	return run->config->retry_after_veto ||
 	       vouch__next_candidate_read(run->config, run->local.epoch) ==
 		       VOUCH_CANDIDATE_FIRST ||
 	       vouch__is_last_holder(run->context, run->agent->deadline,
-				     &run->local);
+				     &run->local) ||
+	       has_last_claim(run);
 }
 
 int fact_lacks_epoch_record(const struct agent_run *run)
