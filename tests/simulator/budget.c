@@ -76,12 +76,14 @@ static int k_in_force(void)
 	return row ? MIN(k, row->contract.k) : k;
 }
 
-static void losses_count(void)
+static void site_losses_count(unsigned site)
 {
 	const int k = k_in_force();
 	int count = 0, lowest = k;
 
-	VOUCH_EACH (member, members, sim_node_count) {
+	EACH_NODE (node, site) {
+		struct member *member = &members[node];
+
 		member->snapshot_k = MIN(member->snapshot_k, k);
 		if (!member->has_lost_storage)
 			continue;
@@ -93,13 +95,21 @@ static void losses_count(void)
 		standing = EXCUSE_BUDGET;
 }
 
+/* Each site has its own members, and so its own budget. */
+static void losses_count(void)
+{
+	site_losses_count(sim_site_of(0));
+	site_losses_count(sim_second_site);
+}
+
 static int follows(int node, int primary)
 {
 	const struct pg_server *server = &pg_servers[node];
 
 	return node == primary ||
 	       (server->run.receiver.session && !server->run.is_manual &&
-		is_online(node, primary) &&
+		is_online(node,
+			  sim_site_of(node) & NODE(primary) ? primary : node) &&
 		pg_wal_contains(pg_servers[primary].data.written,
 				server->data.written));
 }
@@ -137,7 +147,9 @@ void budget_review(void)
 		}
 		if (sim_now() < member->follows_since + NOTICE_MS)
 			member->run = 0;
-		is_whole &= primary != SIM_NO_NODE && !is_member(node, primary);
+		is_whole &= primary != SIM_NO_NODE &&
+			    (sim_site_of(primary) & NODE(node)) &&
+			    !is_member(node, primary);
 	}
 	if (is_whole)
 		standing = NO_EXCUSE;
@@ -210,7 +222,7 @@ static enum excuse exception_find(int viewer)
 	int has_lost = 0, has_reverted = 0, has_absent = 0, has_silent = 0;
 	int has_verified = 0, has_resumed = 0;
 
-	EACH_NODE (node, ALL_NODES) {
+	EACH_NODE (node, sim_site_of(viewer)) {
 		const struct member *member = &members[node];
 		const int is_absent =
 			node != viewer && !responds(node, viewer) &&
@@ -270,7 +282,7 @@ static void snapshot(int node)
 /* With two members, vouch takes a suspension for an interruption. */
 static void pause_change(int node, int is_paused)
 {
-	if (is_paused && sim_node_count == 2)
+	if (is_paused && __builtin_popcount(sim_site_of(node)) == 2)
 		budget_interrupt(node);
 }
 

@@ -31,6 +31,7 @@ static const char usage[] =
 	"  --ordinary     draw single faults, whose outcome is known\n"
 	"  --thorough     add failing calls, compare all evidence, and end in "
 	"health\n"
+	"  --sites        draw clusters with two sites\n"
 	"  --advice       recover only by the advice of vouch status\n"
 	"  --strict       fail if the operator needs the manual's fallback\n"
 	"  --predict      end with the primary's loss, as vouch status "
@@ -54,7 +55,7 @@ static struct {
 	const char *script, *kinds, *theme, *seeds;
 	int keeps_going, shrinks, verbosity, traces_setup, lists_events,
 		lists_themes;
-	int checks, sweeps, is_batch, omits_shrinking;
+	int checks, has_sites, sweeps, is_batch, omits_shrinking;
 } options = { .jobs = 1 };
 
 static struct {
@@ -131,6 +132,7 @@ static int options_read(int argc, char **argv)
 		{ "checks", no_argument, &options.checks, 1 },
 		{ "ordinary", no_argument, &is_ordinary, 1 },
 		{ "thorough", no_argument, &is_thorough, 1 },
+		{ "sites", no_argument, &options.has_sites, 1 },
 		{ "advice", no_argument, &follows_advice, 1 },
 		{ "strict", no_argument, &advice_is_strict, 1 },
 		{ "predict", no_argument, &tests_predictions, 1 },
@@ -157,6 +159,8 @@ static int options_read(int argc, char **argv)
 
 static const char *theme_of(uint64_t seed)
 {
+	if (options.has_sites)
+		return "sites";
 	if (is_ordinary)
 		return "ordinary";
 	if (schedule_aim_of(seed))
@@ -167,6 +171,10 @@ static const char *theme_of(uint64_t seed)
 
 static void schedule_choose(struct schedule *schedule, uint64_t seed)
 {
+	if (options.has_sites && !options.script) {
+		site_schedule_generate(schedule, seed);
+		return;
+	}
 	if (options.script)
 		*schedule = script;
 	else if (seed >= MODULE_SEEDS)

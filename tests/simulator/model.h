@@ -88,8 +88,8 @@ void sim_oracle_stopping(int node);
 
 /* --- Pacemaker ------------------------------------------------------------ */
 
-/* Sets a parameter of the resource in every CIB, before it is enabled. */
-void sim_resource_define(const char *name, const char *value);
+/* Sets a parameter in each CIB of a site, before the resource is enabled. */
+void sim_resource_define(unsigned site, const char *name, const char *value);
 /* Returns its value in that node's CIB, or NULL. */
 const char *sim_resource_parameter(int node, const char *name);
 /* Until this call the cluster forms and stores records, but runs no action. */
@@ -116,6 +116,11 @@ int sim_primary(void);
 void sim_oracle_loss_accepted(int node);
 /* Prints a result of a script, or adds it to the trace. */
 void sim_verdict(const char *format, ...) SIM_PRINTF(1);
+
+/* The nodes of the second site, with one bit for each; 0 with one site. */
+extern unsigned sim_second_site;
+/* Returns the nodes of that node's site, which are one Pacemaker cluster. */
+unsigned sim_site_of(int node);
 
 /* With manager=none, Pacemaker never runs, and scripts start the servers. */
 extern int sim_is_standalone;

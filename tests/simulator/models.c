@@ -4,13 +4,14 @@
 
 extern const struct sim_model sim_hooks, sim_parameters, sim_standalone,
 	sim_state_files, sim_checks, sim_module, sim_pairs, sim_advice,
-	sim_releases, sim_budget, sim_invariants, sim_unattended;
+	sim_releases, sim_budget, sim_invariants, sim_unattended, sim_sites;
 
 const struct sim_model *const models[] = {
 	&sim_machines, &sim_postgresql, &sim_pacemaker,	 &sim_commands,
 	&sim_hooks,    &sim_parameters, &sim_standalone, &sim_state_files,
 	&sim_checks,   &sim_module,	&sim_pairs,	 &sim_advice,
-	&sim_releases, &sim_budget,	&sim_invariants, &sim_unattended
+	&sim_releases, &sim_budget,	&sim_invariants, &sim_unattended,
+	&sim_sites
 };
 
 const struct sim_event *event_at(int number)

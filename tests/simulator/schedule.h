@@ -30,6 +30,7 @@ struct step {
 struct schedule {
 	uint64_t seed;
 	int node_count;
+	int second_site_count; /* so many of the last nodes are a second site */
 	int parameter_count;
 	struct parameter {
 		char name[32], value[128];
@@ -55,7 +56,7 @@ struct outcome {
 const struct sim_event *event_at(int number);
 const struct sim_event *event_find(const char *name);
 
-extern const struct sim_model *const models[16];
+extern const struct sim_model *const models[17];
 
 #define MODELS_CALL(function, ...)                                             \
 	do {                                                                   \
@@ -95,6 +96,13 @@ void schedule_aim(struct schedule *schedule);
 
 /* Replaces the steps of a generated schedule, and keeps its cluster. */
 void schedule_make_ordinary(struct schedule *schedule);
+
+/* --- sites/ --- */
+
+/* Makes the last nodes the standby site of the adopted primary. */
+void sites_set_up(void);
+/* Draws a cluster with two sites, and its incidents. */
+void site_schedule_generate(struct schedule *schedule, uint64_t seed);
 
 /* --- script.c --- */
 

@@ -102,6 +102,11 @@ static const char *line_parse(struct schedule *schedule, char *line)
 				  &schedule->node_count) ||
 		    schedule->node_count < 2 || schedule->step_count > 0)
 			return "expected 2 to 5 nodes, before the first step";
+	} else if (strcmp(first, "second-site") == 0) {
+		if (!number_parse(token_take(&line), schedule->node_count - 2,
+				  &schedule->second_site_count) ||
+		    schedule->second_site_count < 2)
+			return "each site needs at least two of the nodes";
 	} else if (strcmp(first, "seed") == 0) {
 		if (!vouch__text_number(token_take(&line), INT64_MAX,
 					&schedule->seed))
@@ -166,6 +171,9 @@ void script_write(const struct schedule *schedule, FILE *out)
 {
 	(void)fprintf(out, "seed %" PRIu64 "\nnodes %d\n", schedule->seed,
 		      schedule->node_count);
+	if (schedule->second_site_count)
+		(void)fprintf(out, "second-site %d\n",
+			      schedule->second_site_count);
 	VOUCH_EACH (parameter, schedule->parameters, schedule->parameter_count)
 		(void)fprintf(out, "set %s=%s\n", parameter->name,
 			      parameter->value);

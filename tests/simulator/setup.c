@@ -4,42 +4,46 @@
 #include "authority/begin_history.h"
 #include "commands/members.h"
 #include "invariants/invariants.h"
+#include "pacemaker/daemons.h"
 #include "postgresql/server.h"
 #include "schedule.h"
 
 /* Members record each other's WAL positions once a minute. */
 enum { WARM_UP_MS = 150000, SLICE_MS = 500, STEP_MS = 120000 };
 
-static char configuration[4096] = "name=" SIM_RESOURCE "\n";
+/* vouch's configuration file at each site. */
+static char configurations[2][4096];
 
-static void parameter_define(const char *name, const char *value)
+static void parameter_define(unsigned site, const char *name, const char *value)
 {
 	sim_is_standalone |=
 		strcmp(name, "manager") == 0 && strcmp(value, "none") == 0;
-	sim_resource_define(name, value);
-	vouch__append(configuration, sizeof(configuration), "", "%s=\"%s\"\n",
-		      name, value);
+	sim_resource_define(site, name, value);
+	vouch__append(configurations[site == sim_second_site],
+		      sizeof(*configurations), "", "%s=\"%s\"\n", name, value);
 }
 
-static void parameters_define(const struct schedule *schedule)
+static void parameters_define(const struct schedule *schedule, unsigned site)
 {
 	char members[256] = "";
 	int names_module = 0;
 
-	VOUCH_EACH (node, sim_nodes, sim_node_count)
+	VOUCH_PRINT(configurations[site == sim_second_site],
+		    "name=" SIM_RESOURCE "\n");
+	EACH_NODE (node, site)
 		vouch__append(members, sizeof(members), " ", "%s=%s",
-			      node->name, node->address);
-	parameter_define("members", members);
-	parameter_define("pgdata", SIM_PGDATA);
-	parameter_define("bindir", SIM_BINDIR);
+			      sim_nodes[node].name, sim_nodes[node].address);
+	parameter_define(site, "members", members);
+	parameter_define(site, "pgdata", SIM_PGDATA);
+	parameter_define(site, "bindir", SIM_BINDIR);
 	VOUCH_EACH (parameter, schedule->parameters,
 		    schedule->parameter_count) {
-		parameter_define(parameter->name, parameter->value);
+		parameter_define(site, parameter->name, parameter->value);
 		names_module |= strcmp(parameter->name, "server_module") == 0;
 	}
 	/* A schedule has the server module only if it asks for it. */
 	if (!names_module)
-		parameter_define("server_module", "off");
+		parameter_define(site, "server_module", "off");
 }
 
 void node_install(int node)
@@ -51,7 +55,7 @@ void node_install(int node)
 	sim_file_write(node, "/etc/machine-id", id);
 	sim_file_write(node, SIM_BINDIR "/postgres", "");
 	sim_file_write(node, VOUCH_SYSCONFDIR "/" SIM_RESOURCE ".conf",
-		       configuration);
+		       configurations[sim_second_site >> node & 1]);
 }
 
 static int adoption_main(int argc, char **argv)
@@ -119,14 +123,20 @@ void cluster_set_up(const struct schedule *schedule)
 {
 	sim_random_seed(~(schedule->seed / SEEDS_PER_CLUSTER));
 	sim_nodes_create(schedule->node_count);
+	sim_second_site =
+		ALL_NODES & ~(ALL_NODES >> schedule->second_site_count);
 	MODELS_CALL(init);
 	for (int node = 0; node < sim_node_count; node++)
 		sim_node_power(node, 1);
-	parameters_define(schedule);
+	parameters_define(schedule, sim_site_of(0));
+	if (sim_second_site)
+		parameters_define(schedule, sim_second_site);
 	for (int node = 0; node < sim_node_count; node++)
 		node_install(node);
 	(void)sim_run(60000);
 	database_create();
+	if (sim_second_site)
+		sites_set_up();
 	if (sim_is_standalone)
 		sim_standalone_enable();
 	else

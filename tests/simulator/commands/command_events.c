@@ -43,7 +43,11 @@ static int contract_abort(struct sim_target target)
 
 static int is_member(int node)
 {
-	const int viewer = sim_primary() == SIM_NO_NODE ? node : sim_primary();
+	const int primary = sim_primary();
+	const int viewer =
+		primary != SIM_NO_NODE && (sim_site_of(node) & NODE(primary))
+			? primary
+			: node;
 	const char *members = sim_resource_parameter(viewer, "members");
 
 	return !members || strstr(members, sim_nodes[node].name);

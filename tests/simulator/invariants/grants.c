@@ -123,6 +123,11 @@ static struct version *version_take(const struct vouch_cluster_grant *grant)
 				.process = sim_self(),
 				.made_ms = sim_now() };
 	it->claim->newest = versions = it;
+	/* The holder of a cession is the other site. */
+	if (it->node == SIM_NO_NODE) {
+		it->node = sim_here();
+		return it;
+	}
 	/* An accepted loss records a grant that only the WAL has. */
 	it->was_promoted = it->node != sim_here();
 	INVARIANT("grant",

@@ -47,6 +47,11 @@ void invariants_promotion_request(void);
 void invariants_promotion(int node);
 void invariants_acknowledgement(int node, int commit, int k);
 
+/* --- histories.c --- */
+
+void invariants_history(const struct vouch_cluster_grant *claim);
+void invariants_announcement(const char *testimony);
+
 /* --- positions.c --- */
 
 /* This node replaces a state file. `before` may be NULL. */

@@ -83,6 +83,7 @@ void invariants_testimony_publish(const char *text)
 	struct json_object *stopped = json_object_object_get(json, "stopped");
 
 	invariants_positions_publish(text);
+	invariants_announcement(text);
 	if (vouch__json_array(granted, "grants"))
 		grants_check(node, vouch__json_array(granted, "grants"));
 	INVARIANT("witness",

@@ -11,9 +11,12 @@
 #include "pacemaker/daemons.h"
 #include "postgresql/server.h"
 
+/* Returns false if that invariant describes one site, and there are two. */
+int invariant_applies(const char *name);
+
 /* Fails the schedule unless the condition holds. */
 #define INVARIANT(name, condition, ...)                                        \
-	(judge_is_off || (condition)                                           \
+	(judge_is_off || (condition) || !invariant_applies(name)               \
 		 ? (void)0                                                     \
 		 : sim_fail("invariant " name, __VA_ARGS__))
 #define NAME(node) sim_nodes[node].name

@@ -152,6 +152,32 @@ SIM_REPLACE(ssize_t, read)(int fd, void *data, size_t size)
 	return count;
 }
 
+SIM_REPLACE(off_t, lseek)(int fd, off_t offset, int whence)
+{
+	struct open_file *file = descriptor_find(fd);
+	struct stat seen;
+
+	if (!file || fstat(fd, &seen) != 0)
+		return -1;
+	if (whence != SEEK_SET)
+		offset +=
+			whence == SEEK_END ? seen.st_size : (off_t)file->offset;
+	file->offset = (size_t)offset;
+	return offset;
+}
+
+SIM_REPLACE(int, dprintf)(int fd, const char *format, ...)
+{
+	VOUCH_OWNED_TEXT(text) = NULL;
+	va_list arguments;
+	int length;
+
+	va_start(arguments, format);
+	length = vasprintf(&text, format, arguments);
+	va_end(arguments);
+	return length < 0 ? -1 : (int)write(fd, text, (size_t)length);
+}
+
 int inode_change_error(const struct inode *inode, int needs_space)
 {
 	const int error = inode->is_volatile ? 0 : sim_disk_error(sim_here());

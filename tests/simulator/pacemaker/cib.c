@@ -49,7 +49,8 @@ void cib_load(int node)
 	daemons[node].cib = (struct cib){ .admin_epoch = disk->admin_epoch,
 					  .epoch = disk->epoch,
 					  .configuration = disk->configuration,
-					  .dc = SIM_NO_NODE };
+					  .dc = SIM_NO_NODE,
+					  .site = sim_site_of(node) };
 }
 
 static void disk_write(int node, intptr_t unused)
@@ -172,7 +173,7 @@ int cib_is_unclean(const struct cib *cib, int node)
 {
 	const struct node_state *state = &cib->nodes[node];
 
-	return !state->is_online &&
+	return (cib->site & NODE(node)) && !state->is_online &&
 	       (!state->written_ms || state->expected == EXPECTS_MEMBER);
 }
 

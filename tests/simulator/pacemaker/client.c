@@ -166,7 +166,7 @@ static void cluster_close(struct vouch_cluster *cluster)
 	free(cluster);
 }
 
-/* The entries for `vouch setup`, `vouch leave` and sites stay NULL. */
+/* The entries for `vouch setup` and `vouch leave` stay NULL. */
 SIM_REPLACE(const struct vouch_cluster_ops *, vouch__cluster_find)
 (const char *name, struct vouch_error *error)
 {
@@ -189,6 +189,7 @@ SIM_REPLACE(const struct vouch_cluster_ops *, vouch__cluster_find)
 	client_observations_enter(&ops);
 	client_records_enter(&ops);
 	client_requests_enter(&ops);
+	client_sites_enter(&ops);
 	return &ops;
 }
 

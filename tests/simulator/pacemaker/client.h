@@ -57,6 +57,15 @@ void client_snapshot_end(struct vouch_cluster *cluster);
 int client_is_ahead(const struct vouch_cluster *cluster);
 int client_is_recent(uint64_t since_ms, uint64_t limit_ms);
 
+/* Replaces the grant of that epoch. NULL removes it. */
+void grant_put(uint64_t epoch, const struct vouch_cluster_grant *grant);
+/* Raises admin_epoch, and has the DC confirm that. */
+enum vouch_error_code client_generation_raise(struct vouch_deadline deadline,
+					      struct vouch_error *error);
+/* Returns true for a site's takeover that a pushed CIB has brought back. */
+int client_grant_is_revived(const struct cib *cib,
+			    const struct vouch_cluster_grant *grant);
+
 static inline const struct cib *local_cib(void)
 {
 	return &daemons[sim_here()].cib;
@@ -66,6 +75,7 @@ static inline const struct cib *local_cib(void)
 void client_observations_enter(struct vouch_cluster_ops *ops);
 void client_records_enter(struct vouch_cluster_ops *ops);
 void client_requests_enter(struct vouch_cluster_ops *ops);
+void client_sites_enter(struct vouch_cluster_ops *ops);
 
 int crm_resource_main(int argc, char **argv);
 

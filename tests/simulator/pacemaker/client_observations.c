@@ -52,15 +52,16 @@ static enum vouch_error_code view_observe(struct vouch_cluster *cluster,
 					  struct vouch_error *error)
 {
 	CIB_READ("cluster.view_observe", WHOLE_SNAPSHOT);
+	const int voters = __builtin_popcount(cib->site);
 
 	*view = (struct vouch_view){
 		.order = view->order,
-		.two_node = answer(sim_node_count == 2),
-		.wait_for_all = answer(sim_node_count == 2),
+		.two_node = answer(voters == 2),
+		.wait_for_all = answer(voters == 2),
 		.by_majority =
-			answer(sim_node_count != 2 &&
+			answer(voters != 2 &&
 			       !cluster->read->node.ring->has_lowered_votes),
-		.voters = (uint32_t)sim_node_count,
+		.voters = (uint32_t)voters,
 		.cib_admin_epoch = cib->admin_epoch,
 		.cib_epoch = cib->epoch,
 		.fencing_enabled =
@@ -110,9 +111,9 @@ static enum vouch_error_code nodes_observe(struct vouch_cluster *cluster,
 {
 	VOUCH_TRY(client_read(cluster, "cluster.nodes_observe", WHOLE_SNAPSHOT,
 			      deadline, error));
-	EACH_NODE (node, ALL_NODES)
-		node_read(&cluster->read->node, node, &nodes[node]);
-	*count = (uint32_t)sim_node_count;
+	*count = 0;
+	EACH_NODE (node, sim_site_of(sim_here()))
+		node_read(&cluster->read->node, node, &nodes[(*count)++]);
 	return VOUCH_OK;
 }
 
@@ -153,10 +154,13 @@ static enum vouch_error_code grants_observe(struct vouch_cluster *cluster,
 	if (it->grant_count > *count)
 		return vouch__error_set(error, VOUCH_E_LIMIT,
 					"the CIB has too many grants");
-	*count = it->grant_count;
-	for (uint32_t i = 0; i < *count; i++) {
-		grants[i] = *it->grants[i];
-		grants[i].run = grants[i].epoch == it->run_epoch ? it->run : 0;
+	*count = 0;
+	VOUCH_EACH (grant, it->grants, it->grant_count) {
+		if (client_grant_is_revived(cib, *grant))
+			continue;
+		grants[*count] = **grant;
+		grants[(*count)++].run =
+			(*grant)->epoch == it->run_epoch ? it->run : 0;
 	}
 	cib_generation(cib, &cluster->generation);
 	return VOUCH_OK;
@@ -514,17 +518,18 @@ resource_observe(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 		VOUCH_PRINT(state->role, "stopped");
 		state->obstacle.kind = VOUCH_OBSTACLE_STOPPED;
 	}
-	EACH_NODE (node, ALL_NODES) {
+	EACH_NODE (node, cib->site) {
 		const struct operation *last = &cib->nodes[node].history.last;
+		struct vouch_node_state *listed = &state->nodes[state->count++];
 
-		node_state_read(cib, node, &state->nodes[state->count++]);
-		state->nodes[node].is_unlisted =
+		node_state_read(cib, node, listed);
+		listed->is_unlisted =
 			members && !strstr(members, sim_nodes[node].name);
 		state->is_pending |= (uint8_t)last->is_pending;
 		if (!last->changed_ms || operation_has_failed(last))
 			continue;
 		if (last->action == STOP)
-			state->nodes[node].stopped_s = seconds_of(node, last);
+			listed->stopped_s = seconds_of(node, last);
 		if (seconds_of(node, last) > state->done_s)
 			state->done_s = seconds_of(node, last);
 	}

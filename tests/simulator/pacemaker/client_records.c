@@ -6,6 +6,7 @@
 #include "exceptions.h"
 #include "invariants/invariants.h"
 #include "pacemaker/client.h"
+#include "records/authority/cluster_records.h"
 
 static const struct configuration *records(void)
 {
@@ -85,6 +86,8 @@ static enum vouch_error_code dc_confirm(const struct raise *it,
 			       : conflict(error);
 	if (it->amended)
 		return is_amended(it->amended) ? VOUCH_OK : conflict(error);
+	if (!it->claim && !it->disowned)
+		return VOUCH_OK;
 	found = grant_find(it->claim ? it->claim->epoch : it->disowned);
 	if (!found || (!it->claim && found->outcome != VOUCH_GRANT_DISOWNED))
 		return vouch__error_set(error, VOUCH_E_CLUSTER,
@@ -124,10 +127,16 @@ static enum vouch_error_code generation_raise(struct raise it,
 	return dc_confirm(&it, deadline, error);
 }
 
+enum vouch_error_code client_generation_raise(struct vouch_deadline deadline,
+					      struct vouch_error *error)
+{
+	return generation_raise((struct raise){ .dc = local_cib()->dc },
+				deadline, error);
+}
+
 /* --- grants --------------------------------------------------------------- */
 
-/* Replaces the grant of that epoch. NULL removes it. */
-static void grant_put(uint64_t epoch, const struct vouch_cluster_grant *grant)
+void grant_put(uint64_t epoch, const struct vouch_cluster_grant *grant)
 {
 	const struct configuration *old = records();
 	struct configuration *it = cib_edit(sim_here());
@@ -162,9 +171,12 @@ claim_create(const struct vouch_cluster_grant *claim,
 					"the CIB has too many grants");
 	sim_trace(sim_here(), "claims epoch %" PRIu64 " with k=%d",
 		  claim->epoch, claim->k);
-	sim_oracle_claimed(sim_here());
-	budget_grant(claim->k);
+	if (!vouch__grant_is_ceded(claim)) {
+		sim_oracle_claimed(sim_here());
+		budget_grant(claim->k);
+	}
 	invariants_claim(claim);
+	invariants_history(claim);
 	grant_put(claim->epoch, claim);
 	return VOUCH_OK;
 }
@@ -186,7 +198,8 @@ grant_claim(struct vouch_cluster *cluster, struct vouch_deadline deadline,
 	if (claim->follows >= claim->epoch ||
 	    !vouch__text_is_plain(claim->incarnation) ||
 	    !vouch__text_is_plain(claim->request_id) ||
-	    sim_node_find(claim->holder) != sim_here())
+	    (sim_node_find(claim->holder) != sim_here() &&
+	     !vouch__grant_is_ceded(claim)))
 		return vouch__error_set(error, VOUCH_E_ARGUMENT,
 					"the grant is invalid");
 	VOUCH_TRY(client_connect("cluster.grant_claim", deadline, error));
@@ -470,10 +483,18 @@ static enum vouch_error_code named_set(struct vouch_cluster *cluster,
 				       struct vouch_error *error)
 {
 	const char *old;
+	uint64_t epoch;
 
 	client_snapshot_end(cluster);
 	VOUCH_TRY(
 		client_reach("cluster.named_set", sim_here(), deadline, error));
+	/* In the real CIB, a grant and the seal are records with these names.
+	 */
+	if (!text && sscanf(name, "grant-%" SCNu64, &epoch) == 1 &&
+	    grant_find(epoch))
+		grant_put(epoch, NULL);
+	if (!text && strcmp(name, "seal") == 0 && records()->seal)
+		cib_edit(sim_here())->seal = NULL;
 	old = pair_find(records()->records, name);
 	if (strcmp(old ? old : "", text ? text : "") != 0)
 		pair_set(&cib_edit(sim_here())->records, name, text);

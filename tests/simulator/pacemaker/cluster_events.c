@@ -9,8 +9,10 @@
 enum { BOOT_MS = 2000 };
 
 static struct cluster_disk snapshots[SIM_NODES_MAX];
-/* The file that an administrator has saved, if it has parameters. */
-static struct configuration saved;
+/* The file that an administrator has saved at each site, if it has parameters.
+ */
+static struct configuration saved[2];
+#define SAVED(node) saved[sim_site_of(node) == sim_second_site]
 
 /* --- lasting faults ------------------------------------------------------- */
 
@@ -223,7 +225,8 @@ static int resource_refresh(struct sim_target target)
 
 static int node_fence(struct sim_target target)
 {
-	if (!cib_is_current(target.other))
+	if (!cib_is_current(target.other) ||
+	    sim_site_of(target.other) != sim_site_of(target.node))
 		return 0;
 	fencer_request(target.other, target.node);
 	return 1;
@@ -269,6 +272,7 @@ static int editor_find(int preferred)
 		const int node = (preferred + i) % sim_node_count;
 
 		if (cib_is_current(node) &&
+		    sim_site_of(node) == sim_site_of(preferred) &&
 		    daemons[node].cib.configuration.parameters)
 			return node;
 	}
@@ -343,7 +347,7 @@ static int configuration_save(struct sim_target target)
 {
 	if (editor_find(target.node) != target.node)
 		return 0;
-	saved = daemons[target.node].cib.configuration;
+	SAVED(target.node) = daemons[target.node].cib.configuration;
 	return 1;
 }
 
@@ -352,11 +356,11 @@ static void configuration_push(struct sim_target target)
 {
 	const int editor = editor_find(target.node);
 
-	if (editor == SIM_NO_NODE || !saved.parameters)
+	if (editor == SIM_NO_NODE || !SAVED(editor).parameters)
 		return;
 	sim_trace(editor, "the saved CIB is pushed");
 	outage_cause_add(CAUSE_PUSH_BEFORE_REJOIN);
-	*cib_edit(editor) = saved;
+	*cib_edit(editor) = SAVED(editor);
 	cib_deliver();
 }
 
@@ -483,12 +487,14 @@ const struct sim_model sim_pacemaker = {
 	.heal = heal,
 };
 
-void sim_resource_define(const char *name, const char *value)
+void sim_resource_define(unsigned site, const char *name, const char *value)
 {
-	static const struct pair *parameters;
+	static const struct pair *lists[2];
+	const struct pair *parameters;
 
-	pair_set(&parameters, name, value);
-	EACH_NODE (node, ALL_NODES) {
+	pair_set(&lists[site == sim_second_site], name, value);
+	parameters = lists[site == sim_second_site];
+	EACH_NODE (node, site) {
 		cluster_disks[node].configuration.parameters = parameters;
 		cluster_disks[node].epoch++;
 		if (daemons[node].has_joined)

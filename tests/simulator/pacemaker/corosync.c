@@ -40,7 +40,7 @@ static int reaches(int node, unsigned set)
 /* All members of a ring must reach each other. */
 static unsigned partition_of(int node)
 {
-	unsigned left = ALL_NODES, partition;
+	unsigned left = sim_site_of(node), partition;
 
 	do {
 		partition = 0;
@@ -63,12 +63,13 @@ static int is_whole(const struct ring *ring)
 /* Two nodes have two_node, and with it wait_for_all. */
 int corosync_has_quorum(int node)
 {
+	const int voters = __builtin_popcount(sim_site_of(node));
+
 	if (daemons[node].ring->has_lowered_votes)
 		return 1;
-	if (sim_node_count == 2)
-		return daemons[node].ever_seen == ALL_NODES;
-	return 2 * __builtin_popcount(daemons[node].ring->members) >
-	       sim_node_count;
+	if (voters == 2)
+		return daemons[node].ever_seen == sim_site_of(node);
+	return 2 * __builtin_popcount(daemons[node].ring->members) > voters;
 }
 
 int corosync_delivers(int node)
@@ -121,6 +122,7 @@ static void ring_form(unsigned members)
 	}
 	/* A ring is installed only after its members have the same messages. */
 	cluster_faults.lagging &= ~members;
+	ring->cib.site = sim_site_of(set_next(members, 0));
 	ring->cib.dc = set_draw(dcs);
 	ring->transition.is_outdated = 1;
 }
@@ -183,6 +185,9 @@ void corosync_start(int node)
 {
 	if (daemons[node].ring || sim_is_standalone)
 		return;
+	/* Only a site reads the time of this file. */
+	if (sim_second_site)
+		sim_file_write(node, "/run/corosync.pid", "");
 	ring_form(NODE(node));
 	corosync_review();
 }

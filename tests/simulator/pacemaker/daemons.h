@@ -138,6 +138,7 @@ struct cib {
 	uint64_t admin_epoch, epoch, updates;
 	struct configuration configuration;
 	int dc, has_quorum;
+	unsigned site; /* the nodes that are configured in this cluster */
 	struct node_state nodes[SIM_NODES_MAX];
 	uint8_t fencings[FENCINGS_MAX];
 };

@@ -122,7 +122,7 @@ static void device_act(int origin, intptr_t index)
 	if (cluster_faults.only_paused & target) {
 		sim_oracle_falsely_fenced(it->target);
 		sim_node_pause(it->target, 1);
-		if (sim_node_count == 2)
+		if (__builtin_popcount(sim_site_of(it->target)) == 2)
 			suspended_until[it->target] = sim_now() + VISIBLE_MS;
 	} else {
 		sim_node_power(it->target, 0);

@@ -167,7 +167,7 @@ static void spares_plan(const struct cib *cib,
 	unsigned blocked = 0;
 	int best = 0, spares = 0;
 
-	EACH_NODE (node, ALL_NODES) {
+	EACH_NODE (node, cib->site) {
 		if (placement->instances[node].is_blocked)
 			blocked |= NODE(node);
 		else if (!(placement->running & NODE(node)))
@@ -194,7 +194,7 @@ struct plan scheduler_run(const struct cib *cib)
 	/* Reinstalled nodes have an empty CIB until a peer joins them. */
 	if (!cib->configuration.parameters)
 		return plan;
-	EACH_NODE (node, ALL_NODES)
+	EACH_NODE (node, cib->site)
 		node_place(cib, node, &placement, &plan);
 	plan.primaries = primary_choose(cib, &placement);
 	EACH_NODE (node, placement.managed)
