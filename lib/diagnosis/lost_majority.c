@@ -104,7 +104,8 @@ static void steps_write(const struct look *snapshot, const struct loss *loss,
 	SAY("If the promotion is vetoed, accept the data loss. On the "
 	    "standby that vouch status names, run:\n    vouch "
 	    "accept-loss\n");
-	if (lowers && 2 * loss->members < snapshot->config->member_count)
+	if (lowers && snapshot->config->member_count > 2 &&
+	    2 * loss->members <= snapshot->config->member_count)
 		SAY("The promotion has used up that declaration, and the next "
 		    "step needs it. " DECLARE,
 		    here, loss->names);
