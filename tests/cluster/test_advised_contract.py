@@ -10,12 +10,14 @@ from machines import machines  # noqa: E402
 from sites import power  # noqa: E402
 
 LOWER = "vouch contract set --k=0 --dry-run"
+MODULE = "crm_resource --resource pgsql --set-parameter server_module --parameter-value %s; crm_resource --wait"
 STANDBY = "crm_standby --node n2 --update %s; crm_resource --wait"
 
 
 def unfinished_change(c):
-    """Without Pacemaker's tool, the change ends after its announcement."""
-    with c.spoiled("n1", "mount --bind /bin/false /usr/sbin/crm_resource", "umount /usr/sbin/crm_resource"):
+    """Without the server module and Pacemaker's tool, the change ends after its announcement."""
+    with c.spoiled("n1", MODULE % "off", MODULE % "on"), \
+            c.spoiled("n1", "mount --bind /bin/false /usr/sbin/crm_resource", "umount /usr/sbin/crm_resource"):
         c.type("n1", "vouch contract set --k=2 --yes", codes=(3,))
     c.unblocks("another contract change is in progress", "--abort", LOWER, "n1")
     c.gone("n2", "vouch contract show", "--abort")

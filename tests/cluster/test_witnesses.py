@@ -282,7 +282,8 @@ def minority(report):
         done = it.on(primary, "vouch", "--yes", "contract", "set", "--k=0", "--reason=alone", check=False, timeout=150)
         report.check("minority: the contract is not lowered while a majority could miss that (P6-S1)",
                      done.returncode != 0 and "vouch assert-down " + others[0] in done.stderr, done.stdout + done.stderr)
-        it.on(primary, "vouch", "assert-down", *others, "--reason=unplugged")
+        for other in others:
+            it.on(primary, "vouch", "assert-down", other, "--reason=unplugged")
         it.contract_set(primary, "--k=0", "--reason=alone")
         said = " ".join(it.on(primary, "vouch", "status").stdout.split())
         report.check("minority: status warns", warning in said, said)
