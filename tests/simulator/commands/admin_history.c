@@ -102,6 +102,7 @@ void pg_admin_entries(struct vouch_engine *engine)
 
 	admin_query_entries(&admin);
 	admin_rejoin_entries(&admin);
+	admin_upgrade_entries(engine);
 	engine->admin = &admin;
 	engine->backup_recover = backup_recover;
 	engine->history_begin = history_begin;

@@ -13,6 +13,7 @@
 
 void admin_query_entries(struct vouch_engine_admin *admin);
 void admin_rejoin_entries(struct vouch_engine_admin *admin);
+void admin_upgrade_entries(struct vouch_engine *engine);
 enum vouch_error_code admin_vacancy_check(const struct vouch_config *config,
 					  struct vouch_error *error);
 
@@ -29,6 +30,11 @@ int command_has_succeeded(void);
 extern int commands_have_chosen_members;
 /* Returns the target, or the other node if the target is the primary. */
 int standby_of(struct sim_target target);
+
+/* The next new history counts as that of a major upgrade on the target. The
+ * configuration files of the other nodes name the old data directory. With
+ * value=1, the other node has no such file. */
+int upgrade_record(struct sim_target target);
 
 /* The primary is lost for good while replication is asynchronous. */
 int runbook_accept_loss(struct sim_target target);

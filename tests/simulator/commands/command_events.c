@@ -147,6 +147,7 @@ static const struct sim_event events[] = {
 	{ "assert-down", 6, assert_down, NULL, 1 },
 	{ "accept-loss", 6, accept_loss, NULL, 1 },
 	{ "bootstrap", 4, runbook_bootstrap, NULL, 1 },
+	{ "upgrade-recorded", 0, upgrade_record, NULL, 1 },
 	{ "check", 6, check, NULL, 1 },
 	{ 0 },
 };
