@@ -784,5 +784,11 @@ void vouch__restart_suppose(const struct vouch_evidence *evidence, uint32_t k,
 					     .record_lsn = end,
 					     .unbroken = VOUCH_YES };
 	memcpy(changed->seal.incarnation, own->incarnation, VOUCH_NAME_SIZE);
+	/* With an unreadable mark, the stop records no seal, and the start
+	 * begins a new incarnation. */
+	if (evidence->own.condition == VOUCH_MALFORMED) {
+		changed->seal = (struct vouch_seal){ 0 };
+		VOUCH_COPY(own->incarnation, "next");
+	}
 	orders_renew(changed);
 }
