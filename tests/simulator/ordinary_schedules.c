@@ -39,6 +39,7 @@ static const struct incident {
 	{ NULL, "backup-restored,backup-restored-in-place,foreign-timeline,rollback,reinstall", STANDBY, 2 },
 	{ NULL, "record-damaged,attributes-erased", STANDBY, 2 },
 	{ "cib-save-and-push", "switchover,contract-set,server-crash,bootstrap", REPAIR, 3 },
+	{ "settings-broken", "switchover", REPAIR, 1 },
 	{ "replay-delay,subtransactions", "server-crash,restart,switchover", REPAIR, 1 },
 	{ "collation-change,state-file-damaged,other-file-damaged", "server-crash,restart,switchover", RECOVERY, 2 },
 	/* clang-format on */

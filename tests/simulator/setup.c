@@ -97,7 +97,10 @@ static void database_create(void)
 	};
 
 	sim_server_create(0);
-	if (sim_chance(30))
+	/* Without a CIB, only the journal knows of an interrupted adoption. */
+	if (sim_is_standalone && sim_node_count == 2)
+		adoption_run(&interruptions[1]);
+	else if (sim_chance(30))
 		adoption_run(&interruptions[sim_random(2)]);
 	adoption_run(NULL);
 	for (int node = 1; node < sim_node_count; node++)

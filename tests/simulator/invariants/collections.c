@@ -101,7 +101,9 @@ static void published_check(const struct vouch_evidence *evidence, uint32_t at,
 	INVARIANT("collection",
 		  !json_object_object_get(json, "down") ||
 			  node->operations.in_flight != VOUCH_NO ||
-			  node->operations.last != VOUCH_OP_START ||
+			  (node->operations.last != VOUCH_OP_START &&
+			   node->operations.last != VOUCH_OP_DEMOTE &&
+			   node->operations.last != VOUCH_OP_MONITOR) ||
 			  node->operations.last_result != VOUCH_RESULT_OK,
 		  "%s keeps its server down, but counts as started",
 		  node->name);
@@ -175,7 +177,7 @@ static void wal_check(const struct vouch_evidence *evidence)
 }
 
 /* vouch reads the versions once in each run of a server. */
-static void collation_check(const struct vouch_evidence *evidence)
+void collation_check(const struct vouch_evidence *evidence)
 {
 	const int here = sim_here();
 	unsigned changed = 0;

@@ -289,6 +289,7 @@ void invariants_evidence(const struct vouch_evidence *evidence,
 	    attempt->pid != sim_self() || !is_permitted)
 		return;
 	permit_note(evidence, attempt);
+	collation_check(evidence);
 	evidence_compare(evidence, attempt->began_ms, &attempt->cib);
 }
 

@@ -191,6 +191,7 @@ void outcome_check(const struct vouch_cluster_grant *grant)
 			       pg_servers[claim->node].run.is_manual;
 	if (grant->outcome == VOUCH_GRANT_VOID && !claim->was_voided)
 		void_check(claim);
+	epoch_outcome_check(claim, grant->outcome);
 	claim->was_voided |= grant->outcome == VOUCH_GRANT_VOID;
 	INVARIANT("outcome",
 		  grant->outcome != VOUCH_GRANT_VOID ||
@@ -226,6 +227,15 @@ static void grant_store(struct journal *journal,
 		  grant->k == it->grant.k &&
 			  members_of(grant) == members_of(&it->grant),
 		  "%s has stored epoch %" PRIu64 " with another contract",
+		  NAME(sim_here()), grant->epoch);
+	/* A failed claim is stored without a history. A second set-up has the
+	 * same epoch and request as the first. */
+	INVARIANT("journal",
+		  grant->history.id == it->grant.history.id ||
+			  grant->outcome == VOUCH_GRANT_VOID ||
+			  strcmp(grant->incarnation, it->grant.incarnation) !=
+				  0,
+		  "%s has stored epoch %" PRIu64 " with another history",
 		  NAME(sim_here()), grant->epoch);
 	INVARIANT("journal",
 		  !before || before->claim != it->claim ||
@@ -495,6 +505,7 @@ void invariants_promotion_request(void)
 		  "%s is promoted, and a restart would not hold its reads",
 		  NAME(node));
 	evidence_use(claim);
+	epoch_request_check();
 	INVARIANT("majority", has_majority(claim),
 		  "%s is promoted, and only %s have epoch %" PRIu64, NAME(node),
 		  set_text(claim->stored_on), claim->grant.epoch);

@@ -15,6 +15,8 @@ struct inode;
 struct pg_record;
 struct vouch_cluster_grant;
 struct vouch_cluster_seal;
+struct vouch_epoch;
+struct vouch_event;
 struct vouch_evidence;
 
 /* --- truth.c --- */
@@ -78,6 +80,11 @@ void invariants_contract_request(uint64_t serial);
 void invariants_upstream(int upstream, unsigned name);
 /* The calling process ends by itself. */
 void invariants_exit(int status);
+
+/* --- epochs.c --- */
+
+void invariants_epoch_write(const struct vouch_epoch *epoch);
+void invariants_event(const struct vouch_event *event);
 
 /* --- collections.c --- */
 

@@ -120,6 +120,17 @@ void duty_amend(const struct version *amendment);
 void duty_unseal(uint64_t epoch);
 void duty_start(void);
 
+/* --- epochs.c --- */
+
+void epoch_request_check(void);
+/* This node writes that outcome to the CIB or to its journal. */
+void epoch_outcome_check(const struct version *claim,
+			 enum vouch_grant_outcome result);
+
+/* --- collections.c --- */
+
+void collation_check(const struct vouch_evidence *evidence);
+
 /* --- health.c --- */
 
 /* Returns the nodes that the parameter `members` lists in that node's CIB. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The trace. The system log and the processes' output become its details. */
 #include "common/log_line.h"
+#include "invariants/invariants.h"
 #include "log/log.h"
 #include "machine/internal.h"
 
@@ -83,5 +84,6 @@ SIM_REPLACE(void, vouch__event_emit)
 (const struct vouch_config *config, const struct vouch_event *event)
 {
 	sim_on_event(sim_here(), event);
+	invariants_event(event);
 	__real_vouch__event_emit(config, event);
 }

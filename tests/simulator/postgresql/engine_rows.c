@@ -281,6 +281,7 @@ static enum vouch_error_code epoch_write(const struct vouch_config *config,
 		return vouch__error_set(
 			error, VOUCH_E_CONFLICT,
 			"this epoch or a later epoch is already recorded");
+	invariants_epoch_write(epoch);
 	record = pg_write_commit(session.server);
 	record->lacks_tables |= why == VOUCH_EPOCH_AGAIN;
 	pg_epoch_add(record, epoch);
