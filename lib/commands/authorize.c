@@ -67,7 +67,8 @@ static enum vouch_error_code epoch_find(struct override *it, uint64_t *newest)
 
 /* An override for a node that is running would become valid unnoticed, at the
  * moment when that node disappears (P6-A1a). */
-static enum vouch_error_code absence_check(struct override *it)
+static enum vouch_error_code absence_check(struct override *it,
+					   const struct vouch_view *view)
 {
 	const struct vouch_config *config = &it->call->config;
 	const char *name = it->override.node;
@@ -85,6 +86,11 @@ static enum vouch_error_code absence_check(struct override *it)
 	if (node.online == VOUCH_YES)
 		return VOUCH_FAIL(it, ARGUMENT,
 				  "Pacemaker reports %s as online, so "
+				  "that node is not powered off",
+				  name);
+	if (vouch__is_member(view, node.cluster_id))
+		return VOUCH_FAIL(it, ARGUMENT,
+				  "Corosync is running on %s, so "
 				  "that node is not powered off",
 				  name);
 	return VOUCH_OK;
@@ -106,12 +112,11 @@ static enum vouch_error_code down_check(struct override *it)
 	if (!context->cluster)
 		return cluster_is_silent(context->config, &it->error);
 	VOUCH_TRY(cluster_is_quorate(context, it->deadline, &it->error));
-	VOUCH_TRY(absence_check(it));
 	VOUCH_TRY(VOUCH_MANAGER(context, view_observe, it->deadline, &view,
 				&it->error));
 	it->override.ring_leader = view.ring_leader;
 	it->override.ring_seq = view.ring_seq;
-	return VOUCH_OK;
+	return absence_check(it, &view);
 }
 
 static enum vouch_error_code record_write(struct override *it)
@@ -172,6 +177,11 @@ static void next_say(struct override *it, struct vouch_summary *summary)
 				    config->name, node);
 }
 
+#define PROMISE                                                                \
+	"If another member is offline or has a failed disk, start %s only "    \
+	"while the next primary is online. Otherwise that primary's commits "  \
+	"can be lost."
+
 static void done_say(struct override *it, struct vouch_summary *summary)
 {
 	const struct vouch_word *override = &it->override;
@@ -199,12 +209,7 @@ static void done_say(struct override *it, struct vouch_summary *summary)
 		vouch__summary_say(summary, "",
 				   "The override expires when a node joins or "
 				   "leaves the cluster, or is promoted.");
-		vouch__summary_say(
-			summary, "",
-			"If another member is offline or has a failed disk, "
-			"start %s only while the next primary is online. "
-			"Otherwise that primary's commits can be lost.",
-			override->node);
+		vouch__summary_say(summary, "", PROMISE, override->node);
 		next_say(it, summary);
 	}
 }
@@ -267,7 +272,6 @@ static enum vouch_error_code nodes_read(struct override *it)
 static enum vouch_error_code all_check(void *state)
 {
 	struct override *it = state;
-	struct vouch_view view = { 0 };
 	struct vouch_cluster_node node;
 
 	it->deadline = vouch__deadline_in(it->call->timeout_ms);
@@ -278,15 +282,9 @@ static enum vouch_error_code all_check(void *state)
 		VOUCH_TRY(down_check(it));
 		VOUCH_TRY(member_node(&it->context, it->deadline, *name, &node,
 				      &it->error));
-		VOUCH_TRY(CLUSTER(view_observe, &view));
 		if (node.node_class != VOUCH_CLASS_MEMBER)
 			return member_unknown(&it->call->config, *name,
 					      &it->error);
-		if (vouch__is_member(&view, node.cluster_id))
-			return VOUCH_FAIL(it, ARGUMENT,
-					  "Corosync is running on %s, so "
-					  "that node is not powered off",
-					  *name);
 	}
 	return nodes_read(it);
 }
@@ -347,11 +345,13 @@ static enum vouch_error_code primary_await(void *state)
 
 static void down_introduce(void *state, FILE *plan)
 {
-	(void)fprintf(
-		plan,
-		"You declare that these nodes are powered off: %s\nIf one of "
-		"them is still running, the result can be split brain.\n\n",
-		((struct override *)state)->list);
+	const struct override *it = state;
+
+	(void)fprintf(plan,
+		      "You declare that these nodes are powered off: %s\nIf "
+		      "one of them is still running, the result can be split "
+		      "brain.\n" PROMISE "\n\n",
+		      it->list, it->list);
 }
 
 enum vouch_error_code vouch__declare_down(struct vouch_call *call,

@@ -402,7 +402,8 @@ void contract_introduce(struct contract_setting *it, FILE *plan)
 		(void)fputs("Too few standbys are connected now, so every "
 			    "commit is blocked.\n"
 			    "The disconnected standbys learn of the change "
-			    "before any of them can be promoted.\n",
+			    "before any of them can be promoted, unless you "
+			    "have declared them down.\n",
 			    plan);
 }
 

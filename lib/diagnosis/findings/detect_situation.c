@@ -904,11 +904,13 @@ int detect_minority(struct detection *it)
 	const struct vouch_facts *facts = it->facts;
 
 	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
-		if (facts->evidence->nodes[i].online == VOUCH_NO)
+		if (vouch__is_among(facts->evidence, VOUCH_CONFIGURED, i) &&
+		    facts->evidence->nodes[i].online != VOUCH_YES)
 			add(it->about, i);
 	}
 	return vouch__facts_is_managed(facts) &&
-	       2 * it->about->count > facts->evidence->node_count;
+	       2 * it->about->count >
+		       vouch__members_count(facts->evidence, VOUCH_CONFIGURED);
 }
 
 /* Other rows report standby mode, a ban and an offline node. */
