@@ -345,6 +345,13 @@ static int old_one_settle(struct agent *agent, struct vouch_context *context,
 	return 1;
 }
 
+/* A damaged record of the old history would veto the new history's first
+ * primary, and only a primary could repair that record. */
+static void old_damage_discard(const struct vouch_config *config)
+{
+	AGENT_WARN(vouch__peer_positions_damage_discard(config, &warning));
+}
+
 /* This runs before the node's first start in a history that an operator
  * began. */
 static int new_history_join(struct agent *agent, struct vouch_context *context,
@@ -359,10 +366,12 @@ static int new_history_join(struct agent *agent, struct vouch_context *context,
 	if (upgrade_follow(agent, context, history->system_id, &error) !=
 	    VOUCH_OK)
 		return error_describe(&error, down);
-	if (agent->engine->version_check(config, &error) == VOUCH_E_NOT_FOUND)
+	if (agent->engine->version_check(config, &error) == VOUCH_E_NOT_FOUND) {
+		old_damage_discard(config);
 		return !vouch__mount_missing(config->pgdata, "/etc/fstab",
 					     "/proc/self/mounts", where) &&
 		       old_one_settle(agent, context, history, NULL, down);
+	}
 	/* A backup may be of the old history, too (P6-S3). */
 	if (agent_backup_complete(agent, &error) != VOUCH_OK)
 		return error_describe(&error, down);
@@ -373,9 +382,7 @@ static int new_history_join(struct agent *agent, struct vouch_context *context,
 		joined_note(agent, history->epoch);
 		return 0;
 	}
-	/* A damaged record of the old history would veto the new history's
-	 * first primary, and only a primary could repair that record. */
-	AGENT_WARN(vouch__peer_positions_damage_discard(config, &warning));
+	old_damage_discard(config);
 	return !vouch__new_history_continues(history, directory) &&
 	       old_one_settle(agent, context, history, directory, down);
 }
