@@ -169,8 +169,7 @@ static const char *outage_examine(void)
 	if (!can_store(majority_find()))
 		return "no majority with a working disk";
 	/* Only the answers of all members make up for a lost journal. */
-	if (!can_store(majority_find() & ~budget_lost()) &&
-	    !can_store_all())
+	if (!can_store(majority_find() & ~budget_lost()) && !can_store_all())
 		return "one disk has failed, and another was lost";
 	EACH_NODE (node, majority_find()) {
 		if (pg_servers[node].run.id && !pg_servers[node].run.hang &&
