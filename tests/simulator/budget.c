@@ -261,6 +261,13 @@ void budget_decision(int node)
 	members[node].attempt = NO_EXCUSE;
 }
 
+void budget_site_response(int node)
+{
+	EACH_NODE (member, sim_site_of(node) & ~sim_site_of(sim_here()))
+		if (!standing && oracle_was_promoted_last(member))
+			standing = exception_find(node);
+}
+
 void budget_false_fencing(int node)
 {
 	if (oracle_was_promoted_last(node))

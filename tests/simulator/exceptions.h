@@ -55,6 +55,9 @@ void budget_acknowledgement(int k);
 void budget_attempt_begin(int node);
 /* The node acts on what the members that are online know. */
 void budget_decision(int node);
+/* That node responds to this one. If only its site has had the last primary,
+ * this site acts on what the online members of that site know. */
+void budget_site_response(int node);
 void budget_false_fencing(int node);
 /* The node's agent can no longer tell that the member is verified. */
 void budget_interrupt(int node);

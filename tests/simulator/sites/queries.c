@@ -44,6 +44,7 @@ SIM_REPLACE(enum vouch_error_code, vouch__pg_site_ask)
 						     server->run.received);
 	answer->now_ms = (uint64_t)sim_wall_clock(server->node);
 	answer->started_ms = server->run.began_us / 1000;
+	budget_site_response(server->node);
 	invariants_primary_see(server->node);
 	return VOUCH_OK;
 }
