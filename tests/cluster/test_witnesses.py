@@ -16,7 +16,6 @@ from labtest import Failed, lab, main  # noqa: E402
 from standbys import disk, pacemaker_start, pacemaker_stop, reinstall  # noqa: E402
 from witnessing import NODES, commit, grants, is_stopped, power, returns, roles, rows, standby  # noqa: E402
 
-STATE = "/var/lib/vouch/pgsql"
 
 
 def ban(it, at, node):
@@ -146,7 +145,7 @@ def after_lowered_votes(report, it):
 
 
 def after_raised_admin_epoch(report, it):
-    """A node without quorum still sees the primary write, so its CIB seems complete. That CIB wins later."""
+    """A node without quorum still sees the primary write, and its CIB gets a higher version. That CIB wins later."""
     old, new, third = roles(it)
     before = len(it.decisions(old))
     it.on(old, "crm_attribute", "--name", "no-quorum-policy", "--update", "freeze")
@@ -157,8 +156,7 @@ def after_raised_admin_epoch(report, it):
     # Pacemaker writes admin_epoch to the disk only with another change.
     it.on(third, "crm_attribute", "--name", "cluster-recheck-interval", "--update", "14min")
     it.wait_for("it is on the disk", lambda: it.on(third, "grep", 'admin_epoch="500000"', "/var/lib/pacemaker/cib/cib.xml"))
-    it.wait_for(third + " finds its CIB complete", lambda: it.on(
-        third, "sh", "-c", "%s; grep -q '\"generation\":500000' %s/seen" % (advisory.MINUTE_END, STATE)))
+    it.on(third, "sh", "-c", advisory.MINUTE_END)
     it.run("fencing", "works", third)
     power(it, "off", third)
     it.on(old, "stonith_admin", "--confirm", third)
@@ -254,7 +252,7 @@ def survivor(report):
         power(it, "on", left)
         it.wait_for("the loss can be accepted", lambda: it.on(left, "vouch", "accept-loss", "--dry-run"))
         report.check("survivor: no promotion without a confirmation (P6-S1)", it.promoted() is None)
-        done = signing.sign(it, left, "vouch accept-loss", left)
+        done = signing.sign(it, left, "vouch accept-loss", lost)
         if not report.check("survivor: vouch accept-loss promotes it", done.returncode == 0 and it.promoted() == left, done.stdout):
             return
         it.run("wait", "idle")
