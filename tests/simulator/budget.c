@@ -22,8 +22,9 @@ static struct member {
 	int lowest_k, snapshot_k;
 	/* The run of Pacemaker in which the member has followed the primary. */
 	int64_t run, follows_since;
-	/* The run of Pacemaker that has survived a false fencing, or 0. */
-	int64_t fenced_run;
+	/* The run of Pacemaker that has survived a false fencing, or 0. Only a
+	 * primary has the first one. */
+	int64_t fenced_run, suspended_run;
 	enum excuse attempt; /* the exception that its last attempt has met */
 } members[SIM_NODES_MAX];
 
@@ -179,6 +180,15 @@ unsigned budget_lost(void)
 	return lost;
 }
 
+int budget_has_survivor(void)
+{
+	EACH_NODE (node, ALL_NODES)
+		if (members[node].suspended_run &&
+		    members[node].suspended_run == daemons[node].started_ms)
+			return 1;
+	return 0;
+}
+
 void budget_grant(int k)
 {
 	granted_k = k;
@@ -270,6 +280,7 @@ void budget_site_response(int node)
 
 void budget_false_fencing(int node)
 {
+	members[node].suspended_run = daemons[node].started_ms;
 	if (oracle_was_promoted_last(node))
 		members[node].fenced_run = daemons[node].started_ms;
 }
@@ -296,7 +307,7 @@ static void pause_change(int node, int is_paused)
 static void power(int node, int is_on)
 {
 	(void)is_on;
-	members[node].fenced_run = 0;
+	members[node].fenced_run = members[node].suspended_run = 0;
 }
 
 static void init(void)

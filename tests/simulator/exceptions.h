@@ -50,6 +50,8 @@ void budget_storage_lose(int node, int is_reverted);
 /* A grant or an amendment names that k, or the last primary has used it. */
 /* Returns the members that have lost their storage, and are not verified. */
 unsigned budget_lost(void);
+/* Returns true if a node's Pacemaker has survived a false fencing. */
+int budget_has_survivor(void);
 void budget_grant(int k);
 void budget_acknowledgement(int k);
 void budget_attempt_begin(int node);

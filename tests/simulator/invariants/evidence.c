@@ -107,7 +107,8 @@ static void records_check(const struct vouch_evidence *evidence,
 			  "the evidence has an assertion about a primary");
 }
 
-/* Only a fencing after its claim excludes a primary. */
+/* Only a fencing after its claim excludes a primary. A falsely fenced node may
+ * return with older entries, which no snapshot could have. */
 static void fencing_check(const struct vouch_evidence *evidence)
 {
 	const struct vouch_fencing_history *history = &evidence->fencing;
@@ -117,7 +118,8 @@ static void fencing_check(const struct vouch_evidence *evidence)
 		if (grant->epoch == history->snapshot_epoch &&
 		    grant->holder == history->snapshot_holder)
 			claim = claim_find(grant->epoch, grant->incarnation);
-	if (!claim || history->snapshot != VOUCH_PRESENT)
+	if (!claim || history->snapshot != VOUCH_PRESENT ||
+	    budget_has_survivor())
 		return;
 	VOUCH_EACH (entry, history->entries, history->count)
 		INVARIANT("fencing",
