@@ -331,14 +331,15 @@ void invariants_journal_sync(void)
 const struct version *journal_newest(int node, int64_t at)
 {
 	const struct journal *journal = &journals[node];
+	const struct stored *newest = NULL;
 
-	for (uint64_t epoch = journal->epochs; epoch-- > 0;) {
-		const struct stored *it = &journal->grants[epoch];
-
-		if (it->version && it->outcome != VOUCH_GRANT_VOID)
-			return it->since_ms < at ? it->version : NULL;
-	}
-	return NULL;
+	/* A site's loss skips epochs, so the slots are not in their order. */
+	VOUCH_EACH (it, journal->grants, journal->epochs)
+		if (it->version && it->outcome != VOUCH_GRANT_VOID &&
+		    (!newest ||
+		     it->version->grant.epoch > newest->version->grant.epoch))
+			newest = it;
+	return newest && newest->since_ms < at ? newest->version : NULL;
 }
 
 enum vouch_grant_outcome journal_outcome(int node, const struct version *claim)
