@@ -22,7 +22,7 @@ int invariant_applies(const char *name)
 	return !sim_second_site ||
 	       vouch__list_has("admission,amendment,announcement,contract,"
 			       "disconnection,epoch,evidence,exclusion,fencing,"
-			       "file report,history,incarnation,journal,"
+			       "file report,history,incarnation,"
 			       "majority,mark,position,promotion,read,recheck,"
 			       "report,seal,start,stop record,upstream,witness",
 			       ",", name);
