@@ -114,6 +114,13 @@ static enum vouch_error_code veto_report(struct vouch_branching *it,
 
 	vouch__phrase_reason(&it->evidence, finding, reason);
 	vouch__phrase_unblock(&it->evidence, finding, remedy);
+	if (finding->reason == VOUCH_R_READY_TEXT_ORDER)
+		VOUCH_PRINT(remedy,
+			    "Use another standby, or rebuild all indexes after "
+			    "the promotion. To accept that, run: crm_resource "
+			    "--resource %s --set-parameter text_order "
+			    "--parameter-value accept",
+			    it->config->name);
 	if (finding->rule <= VOUCH_RULE_OTHERS)
 		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
@@ -121,7 +128,7 @@ static enum vouch_error_code veto_report(struct vouch_branching *it,
 			"To see how to fix that, run: vouch status",
 			invariant, reason);
 	return vouch__error_set(it->error, VOUCH_E_STATE,
-				"%.250s (%s). %s%.200s", reason, invariant,
+				"%.250s (%s). %s%.250s", reason, invariant,
 				remedy[0] >= 'a' ? "Required: " : "", remedy);
 }
 
