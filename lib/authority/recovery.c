@@ -256,11 +256,11 @@ static void own_newest_restore(struct vouch_context *context,
 		amendment_restore(context, deadline, own);
 }
 
-static int is_void_unreported(const struct vouch_context *context,
-			      const struct vouch_cluster_grant *own,
-			      const struct vouch_cluster_grant *shared)
+static int is_outcome_unreported(const struct vouch_context *context,
+				 const struct vouch_cluster_grant *own,
+				 const struct vouch_cluster_grant *shared)
 {
-	return own->outcome == VOUCH_GRANT_VOID &&
+	return own->outcome != VOUCH_GRANT_OPEN &&
 	       shared->outcome == VOUCH_GRANT_OPEN &&
 	       strcmp(own->holder, context->config->node) == 0 &&
 	       strcmp(own->request_id, shared->request_id) == 0;
@@ -276,12 +276,13 @@ void vouch__grant_keep(struct vouch_context *context,
 
 	if (vouch__testimony_own(context, own, VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	/* No standby follows an earlier primary while the claim is open. */
+	/* While the claim is open, no standby follows an earlier primary, or
+	 * takes the new contract. */
 	VOUCH_EACH (claim, own->grants, own->count)
 		VOUCH_EACH (shared, grants, count)
-			if (is_void_unreported(context, claim, shared))
+			if (is_outcome_unreported(context, claim, shared))
 				grant_publish(context, deadline, claim->epoch,
-					      VOUCH_GRANT_VOID);
+					      claim->outcome);
 	/* A later void grant does not supersede this grant. */
 	newest = VOUCH_LAST_GRANT(own, STANDING);
 	if (newest && vouch__cluster_grant_happened(newest) &&

@@ -50,9 +50,15 @@ void agent_promotion_begin(struct agent_run *run)
 		vouch__candidate_disconnect(run->context, run->agent->deadline);
 }
 
-/* Two members need no announcement. */
-int fact_contract_was_raised(const struct agent_run *run)
+/* Two members need no announcement. A contract that still has a removed member
+ * would keep every other standby from starting. */
+int fact_contract_is_unfit(const struct agent_run *run)
 {
+	char holder[VOUCH_NAME_SIZE];
+
+	if (run->config->kept_count > 0 &&
+	    vouch__contract_lags(run->context, holder) == VOUCH_YES)
+		return 1;
 	return run->config->member_count > 2 &&
 	       vouch__contract_is_weaker(run->context, run->agent->deadline);
 }

@@ -65,7 +65,7 @@
 	IS(loads_module, agent_loads_module(run)) \
 	FIND(contract_is_outdated, struct vouch_terms) \
 	FACT(contract_is_settled) \
-	FACT(contract_was_raised) \
+	FACT(contract_is_unfit) \
 	FACT(has_active_module) \
 	FACT(has_old_settings) \
 	FACT(lacks_contract) \

@@ -206,9 +206,9 @@ LOG(722, PROMOTE, STANDBYS, IF(loads_module, contract_is_outdated, has_active_mo
     "the contract has changed, so this standby applies the new contract before its promotion (P6-S1)")
 LOG(723, PROMOTE, STANDBYS, IF(needs_restart), candidate_restart, SAME, NEXT,
     "this standby lacks the server module or the new contract, or ignores invalid pages, so it will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
-/* The old settings would lower k again without an announcement. */
-LOG(725, PROMOTE, ANY, IF(-is_guarded, -contract_is_settled, contract_was_raised), candidate_restart, SAME, NEXT,
-    "the contract was raised, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
+/* The old settings would lower k again without an announcement, or bring back a removed member. */
+LOG(725, PROMOTE, ANY, IF(-is_guarded, -contract_is_settled, contract_is_unfit), candidate_restart, SAME, NEXT,
+    "the contract has changed, so this standby will be restarted before its promotion (P6-S1)", JOURNAL(RESTARTS))
 /* The new grant records whether the policy has chosen k=0, which the journal must show. */
 ROW(727, PROMOTE, STANDBYS, IF(loads_module, is_asynchronous), grants_follow, SAME, NEXT)
 /* Only the kernel decides. For any server but a standby it has a veto to explain. */
