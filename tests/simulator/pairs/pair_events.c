@@ -9,7 +9,7 @@
 #include "postgresql/server.h"
 #include "schedule.h"
 
-enum { SLICE_MS = 100, DETECTION_MS = 15000, OUTAGE_MS = 240000 };
+enum { SLICE_MS = 100, DETECTION_MS = 15000, OUTAGE_MS = 300000 };
 
 static int clients_are_stopped;
 
