@@ -144,11 +144,14 @@ static struct version *version_take(const struct vouch_cluster_grant *grant)
 
 void invariants_claim(const struct vouch_cluster_grant *grant)
 {
-	const struct version *it = version_take(grant);
+	struct version *it = version_take(grant);
 	struct truth *truth = &truths[sim_here()];
 
 	truth->verified_run = daemons[sim_here()].started_ms;
 	truth->is_witness = 1;
+	/* A claim that a power failure has erased is repeated with a new id. */
+	if (!it->stored_on)
+		it->grant.history = grant->history;
 	if (it->claim == it)
 		evidence_recheck();
 	else if (it->process == sim_self() &&
