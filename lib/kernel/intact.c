@@ -379,18 +379,16 @@ static int may_be_falsely_void(const struct vouch_evidence *evidence,
 	return 0;
 }
 
-/* Whether a rollback of one node could hide anything within the fault budget.
- */
+/* Whether no rollback of a node can hide anything within the fault budget. */
 struct verification {
 	int of_wal, of_journal;
 };
 
 /* A commit is on k + 1 members, and the budget is k. So one copy is left if
  * every member responds. A restart of all nodes is the first exception to the
- * budget, unless a stop record shows more WAL (regression
- * reverted-beside-standby-mode). Without a cluster manager, nothing shows an
- * interruption. Evidence that states no claim has no such facts, and leads to
- * no grant. */
+ * budget, unless a stop record shows more WAL, or the last primary lacks its
+ * timeline (regressions reverted-beside-*). Without a cluster manager, nothing
+ * shows an interruption. Evidence that states no claim leads to no grant. */
 /* clang-format off */
 /*@
   requires \valid_read(evidence) && Form(evidence);
@@ -400,7 +398,8 @@ struct verification {
   ensures \result.of_journal != 0 ==> AllPublish(evidence) || Excepted(evidence);
 */
 /* clang-format on */
-static struct verification of_all(const struct vouch_evidence *evidence)
+static struct verification of_all(const struct vouch_evidence *evidence,
+				  int is_reverted)
 {
 	struct verification all = { 1, 1 };
 	int is_restart = 1, is_stopped_ahead = 0;
@@ -439,9 +438,10 @@ static struct verification of_all(const struct vouch_evidence *evidence)
 	if (evidence->manager == VOUCH_MANAGER_NONE ||
 	    evidence->claim.kind == VOUCH_KIND_UNSTATED)
 		return (struct verification){ 1, 1 };
-	return (struct verification){ all.of_wal ||
-					      (is_restart && !is_stopped_ahead),
-				      all.of_journal || is_restart };
+	return (struct verification){
+		all.of_wal || (is_restart && !is_stopped_ahead && !is_reverted),
+		all.of_journal || is_restart
+	};
 }
 
 /*@
@@ -458,10 +458,16 @@ static struct verification of_node(const struct vouch_evidence *evidence,
 		&evidence->witnesses.nodes[node];
 	const uint32_t last = last_promotion(evidence);
 	struct verification it = { 0, 0 }, all;
+	int is_reverted = 0;
 
 	if (last < evidence->grant_count) {
 		const struct vouch_grant *grant = &evidence->grants[last];
+		const struct vouch_probe *of =
+			&evidence->nodes[grant->holder].probe;
 
+		is_reverted = of->log_exhausted == VOUCH_YES &&
+			      of->epoch < grant->epoch &&
+			      of->timeline == of->epoch_timeline;
 		/* With k = 0, the budget is empty. */
 		if (grant->contract.k == 0)
 			return (struct verification){ 1, 1 };
@@ -480,9 +486,7 @@ static struct verification of_node(const struct vouch_evidence *evidence,
 		    ((seen->primary_epoch == 0 && seen->primary_lsn == 0) ||
 		     candidate_has(evidence, seen->primary_epoch,
 				   seen->primary_lsn));
-	if (it.of_wal && it.of_journal)
-		return it;
-	all = of_all(evidence);
+	all = of_all(evidence, is_reverted);
 	return (struct verification){ it.of_wal || all.of_wal,
 				      it.of_journal || all.of_journal };
 }

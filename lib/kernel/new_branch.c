@@ -511,8 +511,7 @@ static struct vouch_judgement before(const struct vouch_evidence *evidence)
 	return vouch__fails(VOUCH_R_BRANCH_LACKS_OLD, self, 0, 0);
 }
 
-/* Returns true if the earlier rules held, and this one holds or is not needed.
- */
+/* Returns true if the earlier rules held, and this one holds or is needless. */
 static int apply(int held, int is_needed, struct vouch_verdict *verdict,
 		 enum vouch_rule_id rule, struct vouch_judgement judgement)
 {

@@ -11,8 +11,7 @@
 
 #include "kernel/facts/facts.h"
 
-/* An epoch does not identify a grant, because a lost grant's epoch is reused.
- */
+/* An epoch identifies no grant, because a lost grant's epoch is reused. */
 struct vouch_grant_id {
 	uint64_t epoch;
 	uint32_t amendment;

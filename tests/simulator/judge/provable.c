@@ -586,7 +586,10 @@ static int may_hide_wal(evidence_t *e, uint8_t node)
 static int is_beyond_suspicion(evidence_t *e, uint8_t node)
 {
 	const struct vouch_node_witness *says = &e->witnesses.nodes[node];
-	uint32_t hiding = 0, showing = 0;
+	const struct vouch_grant *last = last_promoted(e);
+	const struct vouch_probe *h = last ? &e->nodes[last->holder].probe : NULL;
+	/* The last primary shows its own rollback if it lacks the timeline that it began. */
+	uint32_t hiding = 0, showing = h && yes(h->log_exhausted) && h->epoch < last->epoch && h->timeline == h->epoch_timeline;
 
 	for (uint8_t i = 0; i < e->node_count; i++) {
 		const struct vouch_node *n = &e->nodes[i];
