@@ -486,6 +486,8 @@ static struct verification of_node(const struct vouch_evidence *evidence,
 		    ((seen->primary_epoch == 0 && seen->primary_lsn == 0) ||
 		     candidate_has(evidence, seen->primary_epoch,
 				   seen->primary_lsn));
+	if (it.of_wal && it.of_journal)
+		return it;
 	all = of_all(evidence, is_reverted);
 	return (struct verification){ it.of_wal || all.of_wal,
 				      it.of_journal || all.of_journal };
