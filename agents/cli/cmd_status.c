@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include "agents/cli/cli.h"
+#include "call/turn.h"
 #include "common/json.h"
 #include "common/program.h"
 #include "diagnosis/reports.h"
@@ -34,8 +35,11 @@ static enum cli_status status_once(struct cli *cli)
 	VOUCH_LOCAL(struct look, snapshot);
 	struct vouch_error error = { 0 };
 	enum vouch_error_code code;
+	VOUCH_TURN(turn);
 
 	CLI_TRY(cli_configure(cli));
+	if (vouch__turn_take(&cli->call, &turn, &error) != VOUCH_OK)
+		return cli_fail(cli, &error);
 	code = vouch__status_take(&cli->call, snapshot, &error);
 	if (code == VOUCH_OK && cli->lost_majority) {
 		code = vouch__lost_majority_write(snapshot, stdout, &error);
@@ -116,11 +120,14 @@ enum cli_status cmd_doctor(struct cli *cli, int argc, char **argv)
 	VOUCH_LOCAL(struct look, snapshot);
 	VOUCH_LOCAL(struct doctor_findings, findings);
 	struct vouch_error error = { 0 };
+	VOUCH_TURN(turn);
 
 	(void)argv;
 	if (argc != 0)
 		return cli_misuse("vouch: doctor takes no arguments\n");
 	CLI_TRY(cli_configure(cli));
+	if (vouch__turn_take(&cli->call, &turn, &error) != VOUCH_OK)
+		return cli_fail(cli, &error);
 	if (vouch__doctor(&cli->call, snapshot, findings, &error) != VOUCH_OK) {
 		if (findings->count == 0)
 			return cli_fail(cli, &error);
