@@ -751,6 +751,18 @@ const struct cli_command cli_commands[] = {
 		.only_looks = 1,
 	},
 	{
+		.name = "help",
+		.group = PROOF,
+		.run = cmd_help,
+		.arguments = "[COMMAND]",
+		.help = "list the commands, or describe one of them",
+		.more = "This command prints the same text as the option "
+			"--help.",
+		.example = "vouch help switchover",
+		.yes = "the help was printed",
+		.only_looks = 1,
+	},
+	{
 		.name = "start",
 		.group = MANUAL,
 		.run = cmd_server,
@@ -1261,7 +1273,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "output-as",
 		.value = "text",
-		.commands = "adopt authorize assert-down metrics",
+		.commands = "adopt authorize assert-down metrics help",
 		.help = "output format; only text is supported",
 		.take = take_output_as,
 	},
@@ -1278,6 +1290,12 @@ const struct cli_option cli_table[] = {
 			"always "
 			"prints the verdict as JSON on standard output.",
 		.take = take_output_as,
+	},
+	{
+		.name = "json",
+		.commands = "every",
+		.help = "the same as --output-as=json",
+		.take = take_json,
 	},
 	{
 		.name = "config",

@@ -39,6 +39,7 @@ def test_status_and_diagnosis(cluster, report):
     metrics = vouch(cluster, "n2", "metrics").stdout
     report.check("metrics names the primary", re.findall(r'^replication_current_primary\{.*node="(\w+)"\} 1$', metrics, re.M) == ["n1"], metrics)
     report.command("files lists the journal", vouch(cluster, "n1", "files"), prints="journal")
+    report.command("help describes a command", vouch(cluster, "n1", "help", "status"), prints="usage: vouch status")
     report.command("rules lists the rule of that veto", vouch(cluster, "n1", "rules"), prints="300")
 
 
