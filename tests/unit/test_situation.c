@@ -316,6 +316,43 @@ static void commits_hang_without_a_standby(void **state)
 	assert_true(mentions("commits have been blocked since 02:10: each"));
 }
 
+/* Commits come first, and then a failover. Other troubles can wait. */
+static void the_command_serves_the_next_goal(void **state)
+{
+	(void)state;
+	evidence.nodes[N3].online = VOUCH_NO;
+	evidence.nodes[N3].probe = (struct vouch_probe){ 0 };
+	facts.heard[N2] = facts.heard[N3] = VOUCH_NO;
+	evidence.after.fencing_enabled = VOUCH_NO;
+	assert_string_equal(summary_text(), "commits-hang");
+	assert_string_equal(summary.command.text, "systemctl start pacemaker");
+	assert_true(mentions("Also: fencing is disabled"));
+	facts.heard[N2] = VOUCH_YES;
+	assert_string_equal(summary_text(), "no-successor");
+	assert_non_null(strstr(summary.command.text, "stonith-enabled"));
+	evidence.after.fencing_enabled = VOUCH_YES;
+	resource.nodes[N2].obstacle.kind = VOUCH_OBSTACLE_PROMOTION_BAN;
+	assert_string_equal(summary_text(), "no-successor");
+	assert_string_equal(summary.command.text, "systemctl start pacemaker");
+}
+
+/* vouch accept-loss would refuse another collation version (P6-S3). */
+static void no_loss_is_offered_that_would_be_refused(void **state)
+{
+	(void)state;
+	for (uint32_t i = 0; i < evidence.grant_count; i++)
+		evidence.grants[i].contract.k = 0;
+	evidence.contracts[0].contract.k = 0;
+	evidence.nodes[N3].probe.received_lsn =
+		--evidence.nodes[N3].probe.replayed_lsn;
+	assert_string_equal(summary_text(), "refused");
+	assert_string_equal(summary.offer.command.text, "vouch accept-loss");
+	evidence.own.text_order = VOUCH_NO;
+	assert_string_equal(summary_text(), "refused");
+	assert_false(mentions("accept-loss"));
+	assert_non_null(strstr(summary.command.text, "text_order"));
+}
+
 static void nobody_follows_in_maintenance_mode(void **state)
 {
 	(void)state;
@@ -483,9 +520,12 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	/* A rejoin would be refused, because there is no primary. */
 	(void)snprintf(facts.fix[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
 	assert_string_equal(summary_text(), "kept-down");
+	assert_non_null(strstr(summary.command.text, "--node n3"));
+	(void)snprintf(facts.fix[N3], VOUCH_TEXT_SIZE, "vouch rejoin");
+	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	assert_true(mentions("Start n1."));
-	facts.fix[N2][0] = '\0';
+	facts.fix[N2][0] = facts.fix[N3][0] = '\0';
 	facts.awaits_reclone[N2] = facts.awaits_reclone[N3] = 1;
 	assert_string_equal(summary_text(), "kept-down");
 	assert_true(mentions("n2 and n3 can be re-cloned only from a running"));
@@ -943,8 +983,9 @@ static void every_row_is_complete(void **state)
 		assert_int_equal(!row->check, !row->invariant);
 		assert_int_equal(!row->metric, !row->help);
 		assert_int_equal(!row->place, !row->from);
-		assert_int_equal(is_worded, row->order > 0 && row->situation &&
-						    row->says[0]);
+		assert_int_equal(is_worded, row->order > 0);
+		assert_int_equal(is_worded || row->place == IN_COMMANDS,
+				 row->situation && row->says[0]);
 		if (row->is_grouped)
 			assert_true(i > 0 && row->check && row[-1].check);
 		for (size_t j = 0; is_worded && j < i; j++)
@@ -1186,6 +1227,8 @@ int main(void)
 		WITH(commits_hang_for_the_disk),
 		WITH(only_a_standstill_is_a_block),
 		WITH(commits_hang_without_a_standby),
+		WITH(the_command_serves_the_next_goal),
+		WITHOUT(no_loss_is_offered_that_would_be_refused),
 		WITH(nobody_follows_in_maintenance_mode),
 		WITH(two_that_write_come_before_everything),
 		WITH(who_was_not_promoted_is_no_primary),

@@ -53,7 +53,13 @@ enum finding_scope {
 };
 
 enum finding_severity { SEVERITY_FAULT = 0, SEVERITY_WARNING, SEVERITY_NOTICE };
-enum finding_place { NOT_IN_STATUS, IN_FIRST_LINE, IN_TROUBLES, IN_REMARKS };
+enum finding_place {
+	NOT_IN_STATUS,
+	IN_FIRST_LINE,
+	IN_COMMANDS,
+	IN_TROUBLES,
+	IN_REMARKS
+};
 
 /* A function returns one of these. A truth value is one of the first two. */
 enum { NOT_FOUND = 0, FOUND = 1, UNDETERMINED = 2 };
@@ -69,10 +75,11 @@ struct finding_row {
 	enum finding_severity severity;
 
 	const char *check, *invariant;
-	int is_grouped, precedes_switchover, may_be_transient;
+	int is_grouped, precedes_switchover, may_be_transient, is_outage;
 
 	enum finding_place place;
 	int order;
+	enum vouch_action action; /* what the command does, for the search */
 	const char *situation;
 	const char *says[ROW_SENTENCES];
 	const char *command;
@@ -184,6 +191,8 @@ int synchronous_standbys(const struct look *snapshot);
 int is_asynchronous(const struct look *snapshot);
 /* Returns true if the wait for a primary takes longer than it should. */
 int outage_is_overdue(const struct look *snapshot);
+/* Returns true if that server cannot start before it is re-cloned. */
+int needs_primary(const struct vouch_facts *facts, uint8_t node);
 /* Counts the standbys that receive WAL, or may receive it. */
 uint32_t connected_standbys(const struct vouch_facts *facts);
 /* Returns true if a live change of the contract is unfinished. */

@@ -15,6 +15,9 @@
 	.place = IN_FIRST_LINE, .order = number, .situation = name
 #define TROUBLE(number, name)                                                  \
 	.place = IN_TROUBLES, .order = number, .situation = name
+#define COMMAND(effect, name)                                                  \
+	.place = IN_COMMANDS, .action = VOUCH_DO_##effect, .situation = name
+#define OUTAGE .is_outage = 1
 #define TRANSIENT .may_be_transient = 1
 #define REMARK .place = IN_REMARKS
 #define WARNING .severity = SEVERITY_WARNING
