@@ -44,6 +44,7 @@ struct cli {
 	int abort;		 /* --abort */
 	int revoke;		 /* --revoke */
 	int fenced, lost_majority;
+	int plugin, wait, publish;
 	const char *k;		 /* --k; NULL: not given, as the next two */
 	const char *method;	 /* --method */
 	const char *members;	 /* --members */

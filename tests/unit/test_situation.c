@@ -1127,6 +1127,28 @@ static int report_has(int is_metrics, const char *text)
 	return has;
 }
 
+static void monitoring_shows_what_the_status_shows(void **state)
+{
+	static const char possible[] = "failover_possible{cluster=\"pgsql\"} 1";
+
+	for (int fault = 0; with_primary(state) == 0 && fault_apply(fault);
+	     fault++) {
+		const int is_well = strcmp(summary_text(), "well") == 0;
+
+		if (is_well || report_has(0, "no failover is possible"))
+			assert_int_equal(report_has(1, possible), is_well);
+		if (!is_well)
+			assert_int_not_equal(vouch__status_level(&snapshot),
+					     VOUCH_LEVEL_OK);
+	}
+	(void)with_primary(state);
+	assert_string_equal(summary_text(), "well");
+	assert_true(report_has(1, possible));
+	VOUCH_COPY(snapshot.cluster_error, "no connection");
+	assert_false(report_has(1, possible));
+	assert_int_equal(vouch__status_level(&snapshot), VOUCH_LEVEL_UNKNOWN);
+}
+
 static void every_reader_sees_a_crash_loop(void **state)
 {
 	(void)state;
@@ -1255,6 +1277,7 @@ int main(void)
 		cmocka_unit_test(every_golden_case_has_an_answer),
 		cmocka_unit_test(every_row_is_complete),
 		cmocka_unit_test(the_doctor_objects_to_what_the_status_reports),
+		WITH(monitoring_shows_what_the_status_shows),
 		WITH(every_reader_sees_a_crash_loop),
 		WITH(status_reports_a_failed_hook),
 		WITH(every_reader_sees_an_archive_gap),
