@@ -231,8 +231,8 @@ enum cli_status cmd_doctor(struct cli *cli, int argc, char **argv)
 	else
 		vouch__doctor_write(snapshot, findings, cli->proof,
 				    cli_is_terminal(), stdout);
-	if (vouch__doctor_count(findings, DOCTOR_UNKNOWN) > 0)
+	if (vouch__doctor_outcome(findings) == DOCTOR_UNKNOWN)
 		return CLI_FAILED;
-	return vouch__doctor_count(findings, DOCTOR_BAD) > 0 ? CLI_REFUSED
+	return vouch__doctor_outcome(findings) == DOCTOR_BAD ? CLI_REFUSED
 							     : CLI_DONE;
 }

@@ -71,8 +71,8 @@ void contract_write(struct json_object *json, FILE *out);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__doctor(struct vouch_call *call, struct look *snapshot,
 	      struct doctor_findings *findings, struct vouch_error *error);
-uint32_t vouch__doctor_count(const struct doctor_findings *findings,
-			     enum doctor_outcome outcome);
+enum doctor_outcome
+vouch__doctor_outcome(const struct doctor_findings *findings);
 struct json_object *vouch__doctor_json(const struct doctor_findings *findings);
 void vouch__doctor_write(const struct look *snapshot,
 			 const struct doctor_findings *findings, int with_proof,

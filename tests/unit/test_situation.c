@@ -435,6 +435,16 @@ static void a_rejected_role_is_repaired_by_one_command(void **state)
 	assert_string_not_equal(summary.command.text, "vouch password");
 	evidence.nodes[N1].probe.condition = VOUCH_ABSENT;
 	assert_string_equal(summary_text(), "shut-out");
+	assert_true(mentions("No primary: Pacemaker has promoted no node"));
+	assert_string_equal(summary.command.text, "vouch password");
+	evidence.nodes[N1].operations = (struct vouch_operations){
+		.condition = VOUCH_PRESENT,
+		.in_flight = VOUCH_NO,
+		.last = VOUCH_OP_MONITOR,
+		.last_result = VOUCH_RESULT_PROMOTED,
+	};
+	assert_string_equal(summary_text(), "shut-out");
+	assert_false(mentions("No primary"));
 	assert_true(mentions("n3 rejects the replication role"));
 	assert_string_equal(summary.command.text, "vouch password");
 	assert_string_equal(summary.command.node, "n2");

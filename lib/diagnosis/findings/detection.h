@@ -27,14 +27,25 @@ struct doctor_finding {
 	char mend[DOCTOR_TEXT_SIZE]; /* the fix; empty if none is needed */
 };
 
+enum { DOCTOR_CAUSES_MAX = 2 * VOUCH_NODES_MAX };
+
+/* These checks could not run, all for the same cause. */
+struct doctor_omission {
+	char cause[DOCTOR_TEXT_SIZE];
+	char checks[DOCTOR_TEXT_SIZE]; /* their names, with ", " between them */
+	uint32_t count;
+};
+
 struct doctor_findings {
+	uint32_t omission_count;
+	struct doctor_omission omissions[DOCTOR_CAUSES_MAX];
 	uint32_t count;
 	struct doctor_finding list[DOCTOR_FINDINGS_MAX];
 };
 
 /* The scope determines for which nodes a row's function is called. The
- * conditions apply to `vouch doctor`, which skips a check whose facts are
- * missing. */
+ * conditions apply to `vouch doctor`, which reports a check whose facts are
+ * missing as not run. */
 enum finding_scope {
 	ONCE,
 	CLUSTER,      /* Pacemaker has responded */
@@ -76,6 +87,7 @@ struct finding_row {
 
 	const char *check, *invariant;
 	int is_grouped, precedes_switchover, may_be_transient, is_outage;
+	int needs_server, prevents_start;
 
 	enum finding_place place;
 	int order;
@@ -108,6 +120,7 @@ struct detection {
 	struct vouch_node_set *about;
 	int is_omitted;
 	uint32_t said;
+	char file[VOUCH_TEXT_SIZE]; /* of setting_file() */
 
 	/* The reader sets at most one of these. */
 	struct doctor_findings *findings;
@@ -118,7 +131,7 @@ struct detection {
 #define ROW(function, ...) finding_detect function;
 #include "diagnosis/findings/finding_rows.h"
 #undef ROW
-finding_advise replay_advise;
+finding_advise replay_advise, rejection_advise;
 finding_advise wraparound_advise, module_advise, voters_advise, data_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
 const char *wraparound_cause(const struct look *snapshot);
@@ -202,6 +215,11 @@ int is_lowered(const struct look *snapshot);
 /* Gives the command that restarts that member's server. */
 void restart_advise(const struct look *snapshot, uint32_t member,
 		    char command[VOUCH_TEXT_SIZE]);
+/* Returns the file that sets that setting last on that member, or else
+ * "postgresql.conf". The result is valid until the next call. */
+const char *setting_file(struct detection *it, uint32_t node, const char *name);
+/* Sets the fix for a member whose server has lost its socket. */
+void socket_fix(struct detection *it, uint32_t node);
 /* Returns whether the next start of a server would load the module. */
 enum vouch_answer module_is_requested(const struct look *snapshot);
 /* Returns a state of zeros if no primary has reported its module. */

@@ -10,6 +10,8 @@
  *   CHECK(name, invariant)   a check of `vouch doctor`, in the table's order
  *   GROUPED                  ... node by node, together with the row above
  *   SWITCHOVER               ... also a warning before a switchover
+ *   RESTART                  ... also refuses a command that restarts the server
+ *   QUERIES                  ... counts as not run if a query of the server fails
  *   FIRST_LINE(order, name)  a situation; status prints the lowest that is found
  *   TROUBLE(order, name)     status prints it after the first line
  *   TRANSIENT                ... without its advice while a vouch command runs
@@ -123,6 +125,10 @@ ROW(detect_foreign_resource, CLUSTER, CHECK("resource", "P6-A3"),
     .also = "the CIB has no resource @r.",
     .from = "cluster: resources", TRANSIENT)
 ROW(detect_failed_promotion, RESOURCE, CHECK("promotion", "P6-F3"))
+ROW(detect_standing_failure, EACH_INSTANCE, CHECK("failures", "P6-F3"), REMARK,
+    .from = "cluster: operations")
+ROW(detect_past_failure, EACH_INSTANCE, CHECK("failures", "P6-F3"), GROUPED,
+    WARNING, REMARK, .from = "cluster: operations")
 ROW(detect_unpromotable, RESOURCE, CHECK("promotable", "P6-A1"))
 ROW(detect_no_notifications, RESOURCE, CHECK("notify", "P6-S1"))
 ROW(detect_left_alone, RESOURCE, CHECK("managed", "P6-A3"),
@@ -175,12 +181,13 @@ ROW(detect_no_alert, RESOURCE, CHECK("alert", "P6-O2"))
 
 /* The servers. */
 ROW(detect_rejected_agent, ONCE, CHECK("role", "P6-F1"))
-ROW(detect_unusable_role, ONCE, CHECK("role", "P6-S1"))
+ROW(detect_unusable_role, ONCE, CHECK("role", "P6-S1"), QUERIES)
 ROW(detect_ignored_hook, ONCE, CHECK("hooks", "P6-F3"))
 ROW(detect_failed_hook, ONCE, CHECK("hooks", "P6-F3"), WARNING, REMARK,
     .from = "agent: hooks")
 ROW(detect_unknown_version, ONCE, CHECK("version", "P6-S1"))
-ROW(detect_known_bug, EACH_NODE, CHECK("minor-version", "P6-S3"), WARNING)
+ROW(detect_known_bug, EACH_NODE, CHECK("minor-version", "P6-S3"),
+    QUERIES, WARNING)
 ROW(detect_unusable_server, EACH_NODE, CHECK("server", "P6-S1"))
 ROW(detect_diverged_and_closed, EACH_NODE, CHECK("diverged", "P6-S3"),
     GROUPED, .role = "refuses reads",
@@ -211,16 +218,22 @@ ROW(detect_unused_value, ONCE, CHECK("members-file", "P6-F1"), WARNING)
 ROW(detect_unused_value, ONCE, CHECK("parameters-file", "P6-F1"), WARNING)
 ROW(detect_rejected_value, ONCE, CHECK("parameters", "P6-F1"), WARNING)
 ROW(detect_kept_member, ONCE, CHECK("members-kept", "P6-S1"))
-ROW(detect_long_names, ONCE, CHECK("names", "P6-F1"))
+ROW(detect_long_names, ONCE, CHECK("names", "P6-F1"), RESTART)
 ROW(detect_bad_credentials, ONCE, CHECK("access", "P6-S1"))
-ROW(detect_clear_text, EACH_NODE, CHECK("encryption", "P6-O2"), WARNING)
-ROW(detect_failing_start, ONCE, CHECK("start", "P6-S3"))
+ROW(detect_clear_text, EACH_NODE, CHECK("encryption", "P6-O2"),
+    QUERIES, WARNING)
+ROW(detect_failing_start, ONCE, CHECK("start", "P6-S3"), RESTART)
 ROW(detect_few_slots, NEXT_START, CHECK("settings", "P6-S1"))
 ROW(detect_raised_settings, NEXT_START, CHECK("settings", "P6-S3"), NOTICE)
 ROW(detect_few_senders, ONCE, CHECK("settings", "P6-S1"))
 ROW(detect_delayed_standby, ONCE, CHECK("settings", "P6-S3"), NOTICE)
 ROW(detect_contract_needs_delayed, ONCE, CHECK("delayed-standby", "P6-F3"),
     WARNING)
+ROW(detect_rejected_outage, ONCE, FIRST_LINE(96, "shut-out"),
+    .says = { "No primary@s: Pacemaker has promoted no node, and PostgreSQL on "
+	      "@1 rejects vouch's login or query.",
+	      "The error is: @q" },
+    .advise = rejection_advise, .from = "cluster: promoted")
 ROW(detect_locked_out, ONCE, CHECK("commits", "P6-S1"),
     FIRST_LINE(15, "commits-hang"),
     .says = { "@h is the primary, but commits are blocked, and a lock blocks "
@@ -320,7 +333,7 @@ ROW(detect_not_streaming, EACH_STANDBY, CHECK("stream", "P6-S1"),
     .command = "vouch doctor", .on = '1',
     .also = "@n @is not streaming from @p.",
     .from = "primary: replication")
-ROW(detect_idle_slot, EACH_STANDBY, CHECK("slots", "P6-S1"), GROUPED)
+ROW(detect_idle_slot, EACH_STANDBY, CHECK("slots", "P6-S1"), QUERIES, GROUPED)
 
 /* The limits of transaction IDs and multixact IDs. Blocked commits come first,
  * because they would block the repair too. */
@@ -346,20 +359,22 @@ ROW(detect_few_ids, ONCE, CHECK("wraparound", "P6-S3"),
 ROW(detect_old_ids, ONCE, CHECK("wraparound", "P6-S3"), WARNING)
 
 /* The next start on this node. */
-ROW(detect_fatal_settings, NEXT_START, CHECK("start", "P6-S3"))
-ROW(detect_local_listener, NEXT_START, CHECK("start", "P6-S1"))
-ROW(detect_read_only, NEXT_START, CHECK("same-settings", "P6-S3"))
-ROW(detect_fatal_permissions, ONCE, CHECK("start", "P6-S3"))
+ROW(detect_invalid_files, EACH_NODE, CHECK("start", "P6-S3"), QUERIES, RESTART)
+ROW(detect_fatal_settings, NEXT_START, CHECK("start", "P6-S3"),
+    QUERIES, RESTART)
+ROW(detect_local_listener, NEXT_START, CHECK("start", "P6-S1"), QUERIES)
+ROW(detect_read_only, NEXT_START, CHECK("same-settings", "P6-S3"), QUERIES)
+ROW(detect_fatal_permissions, ONCE, CHECK("start", "P6-S3"), QUERIES, RESTART)
 ROW(detect_missing_socket, ONCE, CHECK("socket", "P6-S3"))
 ROW(detect_stray_file, ONCE, CHECK("files", "P6-S3"))
-ROW(detect_missing_locale, ONCE, CHECK("locales", "P6-S3"))
+ROW(detect_missing_locale, ONCE, CHECK("locales", "P6-S3"), QUERIES)
 ROW(detect_other_machine, ONCE, CHECK("machine", "P6-S1"))
-ROW(detect_missing_tablespace, ONCE, CHECK("tablespaces", "P6-S3"))
-ROW(detect_missing_libraries, ONCE, CHECK("libraries", "P6-S3"))
-ROW(detect_missing_preload, ONCE, CHECK("preload", "P6-S3"))
+ROW(detect_missing_tablespace, ONCE, CHECK("tablespaces", "P6-S3"), QUERIES)
+ROW(detect_missing_libraries, ONCE, CHECK("libraries", "P6-S3"), QUERIES)
+ROW(detect_missing_preload, ONCE, CHECK("preload", "P6-S3"), QUERIES, RESTART)
 ROW(detect_competing_service, ONCE, CHECK("service", "P6-A3"))
 ROW(detect_missing_scope, ONCE, CHECK("scope", "P6-F3"), WARNING)
-ROW(detect_full_disk, ONCE, CHECK("room", "P6-S1"))
+ROW(detect_full_disk, ONCE, CHECK("room", "P6-S1"), QUERIES)
 
 /* The next primary. */
 ROW(detect_missing_data, EACH_NODE, CHECK("data-directory", "P6-S3"),
@@ -368,7 +383,7 @@ ROW(detect_missing_data, EACH_NODE, CHECK("data-directory", "P6-S3"),
     .also = "data files are missing on @n. To see the fix, run: vouch doctor",
     .advise = data_advise, .from = "rule 697 DATA_MISSING")
 ROW(detect_missing_place, EACH_NODE, REMARK, .from = "agent: readiness")
-ROW(detect_missing_extensions, EACH_NODE, CHECK("extensions", "P6-S3"),
+ROW(detect_missing_extensions, EACH_NODE, CHECK("extensions", "P6-S3"), QUERIES,
     SWITCHOVER)
 ROW(detect_unplaceable, EACH_NODE, CHECK("placement", "P6-A2"), GROUPED)
 ROW(detect_outdated_indexes, PRIMARY, CHECK("indexes", "P6-S3"))
@@ -389,16 +404,21 @@ ROW(detect_barman, ONCE, CHECK("backup-tool", "P6-S1"), WARNING)
 ROW(detect_pgbackrest, ONCE, CHECK("backup-tool", "P6-S1"), NOTICE)
 
 /* The slots and publications of other programs. */
-ROW(detect_former_slots, EACH_NODE, CHECK("slots", "P6-S1"))
-ROW(detect_slot_limit, EACH_NODE, CHECK("slot-limit", "P6-S1"), WARNING)
+ROW(detect_former_slots, EACH_NODE, CHECK("slots", "P6-S1"), QUERIES)
+ROW(detect_slot_limit, EACH_NODE, CHECK("slot-limit", "P6-S1"),
+    QUERIES, WARNING)
 ROW(detect_logical_consumers, PRIMARY, CHECK("consumers", "P6-S1"), WARNING)
-ROW(detect_published_records, ONCE, CHECK("publications", "P6-S3"), WARNING)
+ROW(detect_published_records, ONCE, CHECK("publications", "P6-S3"),
+    QUERIES, WARNING)
 
 /* Configuration drift. */
-ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"), WARNING)
-ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"), GROUPED,
+ROW(detect_other_settings, EACH_NODE, CHECK("settings-drift", "P6-S3"),
+    QUERIES, WARNING)
+ROW(detect_other_rules, EACH_NODE, CHECK("hba-drift", "P6-S3"),
+    QUERIES, GROUPED,
     WARNING)
 ROW(detect_pending_restart, EACH_NODE, CHECK("pending-restart", "P6-S3"),
+    QUERIES,
     GROUPED, WARNING)
 
 /* The server module. */
@@ -498,8 +518,7 @@ ROW(detect_login_is_rejected, EACH_NODE, TROUBLE(177, "server-down"),
     .command = "vouch doctor", .on = '1',
     .from = "rule 340 ATTEST_ABSENT")
 ROW(detect_rejects_here, ONCE, TROUBLE(178, "server-starting"),
-    .says = { "PostgreSQL accepts no connections on this node (@h): @X.",
-	      "If this persists, check the server log on @h." },
+    .says = { "PostgreSQL accepts no connections on this node (@h): @X." },
     .also = "PostgreSQL accepts no connections on this node (@h): @X.",
     .from = "server: starting")
 ROW(detect_starting, EACH_NODE, TROUBLE(180, "server-starting"),
@@ -530,9 +549,8 @@ ROW(detect_reclone_without_primary, ONCE, TROUBLE(206, "server-down"),
     .also = "@n @is waiting for an automatic re-clone.",
     .from = "agent: new history")
 ROW(detect_unconfirming, EACH_NODE, TROUBLE(220, "not-confirming"),
-    .says = { "@n @is connected, but @does not acknowledge WAL. Check the disk "
-	      "on @n.",
-	      "To check for other causes, run on @1:" },
+    .says = { "@n @is connected, but @does not acknowledge WAL.",
+	      "To check that node, run on @1:" },
     .command = "vouch doctor", .on = '1',
     .from = "primary: replication")
 ROW(detect_unready, ONCE, TROUBLE(240, "not-ready"),

@@ -20,6 +20,11 @@ void vouch__doctor_examine(const struct look *snapshot,
 void doctor_successor_examine(const struct look *snapshot, uint32_t primary,
 			      uint32_t i, struct doctor_findings *findings);
 
+/* Lists why the next start of member i would fail. It needs only the
+ * configuration, `here`, `start`, `machine` and `drift` of the snapshot. */
+void doctor_start_examine(const struct look *snapshot, uint32_t i,
+			  struct doctor_findings *findings);
+
 /* Returns the first row of that place whose order is above `after` and which
  * `vouch status` shows, with the nodes that it is about. Otherwise NULL. */
 const struct finding_row *finding_next(const struct look *snapshot,
