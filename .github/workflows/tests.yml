@@ -53,6 +53,6 @@ jobs:
       # Tests that run side by side cannot call apt-get at the same time.
       - run: >-
           contrib/packages-install contrib/packages-shells contrib/packages-policies contrib/ansible/packages
-          contrib/lab/packages-systemd contrib/lab/packages-paf contrib/lab/packages-drivers contrib/lab/packages-exporter
+          contrib/lab/packages-systemd contrib/lab/packages-paf contrib/lab/packages-drivers
           contrib/lab/packages-backups contrib/lab/packages-pgbouncer contrib/lab/packages-patroni
       - run: grep -v '^#' tests/cluster/LONG | sed -n '${{ matrix.part }}~${{ strategy.job-total }}p' | xargs tests/run long

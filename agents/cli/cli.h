@@ -44,7 +44,6 @@ struct cli {
 	int abort;		 /* --abort */
 	int revoke;		 /* --revoke */
 	int fenced, lost_majority;
-	int plugin, wait, publish;
 	const char *k;		 /* --k; NULL: not given, as the next two */
 	const char *method;	 /* --method */
 	const char *members;	 /* --members */
@@ -114,8 +113,7 @@ typedef enum cli_status cli_run(struct cli *cli, int argc, char **argv);
 
 cli_run cmd_adopt, cmd_assert_down, cmd_authorize, cmd_check, cmd_contract,
 	cmd_decide, cmd_connection_string, cmd_doctor, cmd_explain, cmd_files,
-	cmd_health, cmd_help, cmd_history, cmd_join, cmd_leave, cmd_member,
-	cmd_metrics,
+	cmd_health, cmd_history, cmd_join, cmd_leave, cmd_member, cmd_metrics,
 	cmd_new_history, cmd_password, cmd_promote, cmd_rejoin, cmd_reload,
 	cmd_replay, cmd_report, cmd_restart, cmd_rules, cmd_server, cmd_setup,
 	cmd_site, cmd_status, cmd_switchover, cmd_upgrade_postgresql,

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The arguments and the output of vouch contract and vouch member. */
 #include "agents/cli/cli.h"
-#include "call/turn.h"
 #include "commands/commands.h"
 #include "diagnosis/reports.h"
 
@@ -36,10 +35,8 @@ static enum cli_status finish(struct cli *cli, enum vouch_error_code code,
 static enum cli_status contract_show(struct cli *cli)
 {
 	struct vouch_error error = { 0 };
-	VOUCH_TURN(turn);
 
-	if (vouch__turn_take(&cli->call, &turn, &error) != VOUCH_OK ||
-	    vouch__contract_show(&cli->call, cli->json ? NULL : stdout,
+	if (vouch__contract_show(&cli->call, cli->json ? NULL : stdout,
 				 cli_is_terminal(), &error) != VOUCH_OK) {
 		(void)cli_fail(cli, &error);
 		return CLI_FAILED;

@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This file prints `vouch health` and `vouch metrics`. */
-#include <libgen.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 
 #include "agents/cli/health_http.h"
-#include "agents/cli/published_status.h"
-#include "call/turn.h"
 #include "common/json.h"
 #include "common/privilege.h"
 
@@ -104,21 +101,10 @@ enum cli_status cmd_health(struct cli *cli, int argc, char **argv)
 	return status;
 }
 
-struct export
-{
+struct textfile {
 	const struct cli *cli;
-	const struct look *snapshot; /* NULL: root has published the metrics */
-	struct published_status published;
-	struct published_time begun;
+	const struct look *snapshot;
 };
-
-static void metrics_print(const struct export *it, FILE *out)
-{
-	if (it->snapshot)
-		vouch__metrics_write(it->snapshot, out);
-	else
-		(void)fputs(it->published.forms[PUBLISHED_METRICS], out);
-}
 
 static enum vouch_error_code unwritten(const char *path,
 				       struct vouch_error *error)
@@ -130,10 +116,10 @@ static enum vouch_error_code unwritten(const char *path,
 }
 
 /* A reader sees the old file or the new one, and never a part. */
-static enum vouch_error_code file_write(const struct export *it,
-					struct vouch_error *error)
+static enum vouch_error_code file_write(void *data, struct vouch_error *error)
 {
-	const char *name = it->cli->textfile;
+	const struct textfile *file = data;
+	const char *name = file->cli->textfile;
 	enum vouch_error_code code;
 	char path[VOUCH_PATH_SIZE];
 	FILE *out;
@@ -151,7 +137,7 @@ static enum vouch_error_code file_write(const struct export *it,
 			(void)close(fd);
 		return code;
 	}
-	metrics_print(it, out);
+	vouch__metrics_write(file->snapshot, out);
 	/* The exporter that reads it is another user. */
 	if (ferror(out) || fflush(out) != 0 || fchmod(fd, 0644) != 0 ||
 	    rename(path, name) != 0) {
@@ -163,73 +149,28 @@ static enum vouch_error_code file_write(const struct export *it,
 	return fclose(out) == 0 ? VOUCH_OK : unwritten(name, error);
 }
 
-/* One unit serves the nodes with and without a node exporter. */
-static int lacks_exporter(const struct cli *cli)
-{
-	VOUCH_OWNED_TEXT(path) = strdup(cli->textfile);
-
-	return cli->publish && path && access(dirname(path), F_OK) != 0 &&
-	       errno == ENOENT;
-}
-
-static enum vouch_error_code files_write(void *data, struct vouch_error *error)
-{
-	const struct export *it = data;
-	const struct cli *cli = it->cli;
-	const enum vouch_error_code code =
-		cli->publish
-			? published_store(cli, it->snapshot, it->begun, error)
-			: VOUCH_OK;
-
-	if (cli->textfile && !lacks_exporter(cli))
-		VOUCH_TRY(file_write(it, error));
-	return code;
-}
-
-/* The timer runs one publication at a time. It does not wait for a turn, so
- * other commands cannot make its result late. */
-static enum vouch_error_code
-metrics_take(struct cli *cli, struct look *snapshot, struct vouch_error *error)
-{
-	VOUCH_TURN(turn);
-
-	if (cli->publish)
-		cli->call.config.is_inspection = 1;
-	else
-		VOUCH_TRY(vouch__turn_take(&cli->call, &turn, error));
-	return vouch__metrics_take(&cli->call, snapshot, error);
-}
-
 enum cli_status cmd_metrics(struct cli *cli, int argc, char **argv)
 {
 	VOUCH_LOCAL(struct look, snapshot);
-	struct export it = { .cli = cli, .begun = published_now() };
+	struct textfile file = { cli, snapshot };
 	struct vouch_error error = { 0 };
-	enum vouch_error_code code = VOUCH_OK;
 
 	(void)argv;
 	if (argc != 0)
 		return cli_misuse("vouch: metrics takes no arguments. To "
 				  "write the metrics to a file, use "
 				  "--textfile=FILE.\n");
-	if (cli->publish && getuid() != 0)
-		return cli_misuse("vouch: only root can use --publish\n");
 	CLI_TRY(cli_configure(cli));
-	if (!published_is_needed(cli) ||
-	    !published_load(cli, 1, &it.published)) {
-		it.snapshot = snapshot;
-		code = metrics_take(cli, snapshot, &error);
+	if (vouch__metrics_take(&cli->call, snapshot, &error) != VOUCH_OK)
+		return cli_fail(cli, &error);
+	if (!cli->textfile) {
+		vouch__metrics_write(snapshot, stdout);
+		return CLI_DONE;
 	}
-	if (code == VOUCH_OK && !cli->textfile && !cli->publish)
-		metrics_print(&it, stdout);
-	/* The directories are the caller's, not the database user's. */
-	else if (code == VOUCH_OK)
-		code = getuid() == 0
-			       ? vouch__privilege_borrow(&cli->call.config,
-							 files_write, &it,
-							 &error)
-			       : files_write(&it, &error);
-	vouch__cluster_snapshot_release(snapshot);
-	free(it.published.text);
-	return code == VOUCH_OK ? CLI_DONE : cli_fail(cli, &error);
+	/* The directory is the caller's, not the database user's. */
+	if ((getuid() == 0 ? vouch__privilege_borrow(&cli->call.config,
+						     file_write, &file, &error)
+			   : file_write(&file, &error)) != VOUCH_OK)
+		return cli_fail(cli, &error);
+	return CLI_DONE;
 }

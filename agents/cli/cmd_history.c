@@ -276,9 +276,6 @@ static enum cli_status history_show(struct cli *cli, struct listing *listing)
 					     &events, &error);
 	decision = is_long || cli->json ? records_show(cli, listing, &events)
 					: shared_show(cli, listing, &events);
-	if (events.unread[0] != '\0')
-		(void)fprintf(stderr, "vouch: events may be missing: %s\n",
-			      VOUCH_HARMLESS(events.unread));
 	vouch__happenings_release(&events);
 	return decision != CLI_DONE || code == VOUCH_OK ? decision
 							: cli_fail(cli, &error);

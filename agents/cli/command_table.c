@@ -159,12 +159,10 @@ const struct cli_command cli_commands[] = {
 			"promoted now, the report includes the command that "
 			"makes Pacemaker retry.\n\n"
 			"JSON output includes these fields:\n"
-			"- failover_possible: whether a standby could take "
-			"over now (yes, no or unknown).\n"
 			"- survives_by_contract: how many nodes may fail at "
 			"once, according to the contract.\n"
-			"- survives_now: the same number in the current "
-			"state. It is 0 unless a failover is possible.\n"
+			"- survives_now: the same number, given the current "
+			"state of the members and of fencing.\n"
 			"- granted_survives: the same number as of the last "
 			"promotion, if this node's server is down.\n"
 			"- disowned: an epoch that ran without its contract.\n"
@@ -291,10 +289,7 @@ const struct cli_command cli_commands[] = {
 			"readers cannot see yet. The fields not_replayed_bytes "
 			"and lag_bytes report that lag, and not_received_bytes "
 			"reports the WAL that the standby has not received. "
-			"Without --lag, these fields are null.\n\n"
-			"The field failover_possible repeats the status that "
-			"root has published with 'vouch metrics', or else is "
-			"unknown. It does not affect the check.",
+			"Without --lag, these fields are null.",
 		.example = "vouch health replica --lag=10MB",
 		.yes = "the check passed",
 		.no = "the check failed",
@@ -305,11 +300,9 @@ const struct cli_command cli_commands[] = {
 		.group = STATUS,
 		.run = cmd_metrics,
 		.help = "print metrics for Prometheus",
-		.more = "The metrics show what 'vouch status' shows: the "
-			"primary, whether a failover is possible, and each "
-			"member's state and lag. They also count the promotion "
-			"attempts on this node. The timer vouch-metrics@NAME "
-			"runs this command with --publish and --textfile. "
+		.more = "The metrics show which node is the primary, and the "
+			"outcome and duration of the promotion attempts on "
+			"this node. A timer runs this command with --textfile. "
 			"Alerting rules and a dashboard are in "
 			"contrib/monitoring.",
 		.example = "vouch metrics "
@@ -758,18 +751,6 @@ const struct cli_command cli_commands[] = {
 		.only_looks = 1,
 	},
 	{
-		.name = "help",
-		.group = PROOF,
-		.run = cmd_help,
-		.arguments = "[COMMAND]",
-		.help = "list the commands, or describe one of them",
-		.more = "This command prints the same text as the option "
-			"--help.",
-		.example = "vouch help switchover",
-		.yes = "the help was printed",
-		.only_looks = 1,
-	},
-	{
 		.name = "start",
 		.group = MANUAL,
 		.run = cmd_server,
@@ -1157,27 +1138,6 @@ const struct cli_option cli_table[] = {
 		FLAG(proof),
 	},
 	{
-		.name = "plugin",
-		.commands = "status",
-		.help = "exit with the codes of a monitoring plugin",
-		.more = "The code is 0 (OK) if a failover is possible, and "
-			"nothing is wrong. It is 2 (CRITICAL) without exactly "
-			"one primary that can commit, and 3 (UNKNOWN) if the "
-			"cluster could not be checked. Any other problem is 1 "
-			"(WARNING). A standby site is OK while it follows the "
-			"primary.",
-		FLAG(plugin),
-	},
-	{
-		.name = "wait",
-		.commands = "status",
-		.help = "wait until a failover is possible",
-		.more = "The command then prints the status. If no failover is "
-			"possible after --timeout (default: 300 seconds), it "
-			"prints the last status, and exits with 1.",
-		FLAG(wait),
-	},
-	{
 		.name = "watch",
 		.value = "[SECONDS]",
 		.commands = "status",
@@ -1290,17 +1250,6 @@ const struct cli_option cli_table[] = {
 		TEXT(textfile),
 	},
 	{
-		.name = "publish",
-		.commands = "metrics",
-		.help = "publish the status for the database's system user",
-		.more = "The option needs root, and writes "
-			"/run/vouch-NAME.status. For 15 seconds, 'vouch "
-			"status' and 'vouch metrics' print that result for "
-			"the system user. With this option, --textfile is "
-			"ignored if its directory does not exist.",
-		FLAG(publish),
-	},
-	{
 		.name = "output-as",
 		.value = "text|json|xml|html",
 		.commands = "check explain decide what-if",
@@ -1312,7 +1261,7 @@ const struct cli_option cli_table[] = {
 	{
 		.name = "output-as",
 		.value = "text",
-		.commands = "adopt authorize assert-down metrics help",
+		.commands = "adopt authorize assert-down metrics",
 		.help = "output format; only text is supported",
 		.take = take_output_as,
 	},
@@ -1329,12 +1278,6 @@ const struct cli_option cli_table[] = {
 			"always "
 			"prints the verdict as JSON on standard output.",
 		.take = take_output_as,
-	},
-	{
-		.name = "json",
-		.commands = "every",
-		.help = "the same as --output-as=json",
-		.take = take_json,
 	},
 	{
 		.name = "config",

@@ -35,7 +35,7 @@ typedef enum cli_status
 cli_take(struct cli *cli, const struct cli_option *option, const char *value);
 
 cli_take take_flag, take_text, take_cluster, take_call, take_output_as,
-	take_json, take_discard;
+	take_discard;
 
 struct cli_option {
 	const char *name;
@@ -58,9 +58,6 @@ extern const struct cli_option cli_table[];
 const struct cli_command *cli_command_find(const char *name);
 /* The option's row for this command; NULL: the command does not take it. */
 const struct cli_option *cli_option_find(const char *name, const char *command);
-
-/* Reports that there is no such command, and suggests the most similar one. */
-enum cli_status cli_command_refuse(const char *name);
 
 /* --help of vouch, and of one command. */
 void cli_help(FILE *out);

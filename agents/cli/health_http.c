@@ -2,7 +2,6 @@
 /* This file reads one HTTP request, checks the node, and responds. */
 #include "agents/cli/health_http.h"
 
-#include "agents/cli/published_status.h"
 #include "common/json.h"
 
 static const char *phrase(int status)
@@ -137,16 +136,11 @@ enum cli_status health_check(struct cli *cli,
 			     struct vouch_health *health)
 {
 	struct vouch_error error = { 0 };
-	struct published_status published;
 
 	cli->call.stays_local = 1;
 	memset(health, 0, sizeof(*health));
 	CLI_TRY(cli_configure(cli));
-	/* The check removes the cluster manager from the configuration. */
-	(void)published_load(cli, 0, &published);
-	free(published.text);
 	if (vouch__health(&cli->call, query, health, &error) != VOUCH_OK)
 		return cli_fail(cli, &error);
-	health->failover = published.failover;
 	return health->is_healthy ? CLI_DONE : CLI_REFUSED;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Writes --help from the tables, and suggests a command for an unknown one. */
+/* Writes --help from the tables. */
 #include <ctype.h>
 
 #include "agents/cli/command_table.h"
@@ -154,64 +154,4 @@ void cli_help_command(const struct cli_command *command, FILE *out)
 		    "    3  could not decide or could not finish; never "
 		    "permits a promotion\n",
 		    out);
-}
-
-enum cli_status cmd_help(struct cli *cli, int argc, char **argv)
-{
-	const struct cli_command *command =
-		argc > 0 ? cli_command_find(argv[0]) : NULL;
-
-	(void)cli;
-	if (argc > 0 && !command)
-		return cli_command_refuse(argv[0]);
-	if (command)
-		cli_help_command(command, stdout);
-	else
-		cli_help(stdout);
-	return CLI_DONE;
-}
-
-/* Returns true if so many edits turn `given` into `name`. An edit inserts,
- * deletes or replaces a letter, or swaps two letters. */
-static int is_within(const char *given, const char *name, int edits)
-{
-	for (; *given && tolower((unsigned char)*given) == *name; given++)
-		name++;
-	if (!*given && !*name)
-		return 1;
-	if (edits-- == 0)
-		return 0;
-	if (!*given || !*name)
-		return is_within(given + !!*given, name + !!*name, edits);
-	return is_within(given + 1, name, edits) ||
-	       is_within(given, name + 1, edits) ||
-	       is_within(given + 1, name + 1, edits) ||
-	       (given[0] == name[1] && given[1] == name[0] &&
-		is_within(given + 2, name + 2, edits));
-}
-
-/* Lists the commands that are so similar, or that begin with `given`. */
-static void similar_list(const char *given, int edits, char *list, size_t size)
-{
-	const struct cli_command *command;
-
-	for (command = cli_commands; command->name; command++)
-		if (is_within(given, command->name, edits) ||
-		    (strlen(given) > 2 &&
-		     vouch__starts_with(command->name, given)))
-			vouch__append(list, size, " or ", "'vouch %s'",
-				      command->name);
-}
-
-enum cli_status cli_command_refuse(const char *name)
-{
-	char similar[VOUCH_TEXT_SIZE] = "";
-
-	similar_list(name, 1, similar, sizeof(similar));
-	if (similar[0] == '\0' && strlen(name) > 4)
-		similar_list(name, 2, similar, sizeof(similar));
-	(void)cli_misuse("vouch: unknown command '%s'; see 'vouch help'\n",
-			 VOUCH_HARMLESS(name));
-	return similar[0] ? cli_misuse("Did you mean %s?\n", similar)
-			  : CLI_USAGE;
 }

@@ -53,7 +53,9 @@ int main(int argc, char **argv)
 	}
 	command = cli_command_find(argv[first]);
 	if (!command || !command->run)
-		return cli_command_refuse(argv[first]);
+		return cli_misuse(
+			"vouch: unknown command '%s'; see 'vouch --help'\n",
+			VOUCH_HARMLESS(argv[first]));
 	if (!cli_options_fit(&cli, command->name))
 		return CLI_USAGE;
 	cli.command = command->name;

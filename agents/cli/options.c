@@ -69,13 +69,6 @@ enum cli_status take_output_as(struct cli *cli, const struct cli_option *option,
 			 value);
 }
 
-enum cli_status take_json(struct cli *cli, const struct cli_option *option,
-			  const char *value)
-{
-	(void)value;
-	return take_output_as(cli, option, formats[CLI_JSON]);
-}
-
 static int is_item_kind(const char *word, size_t length)
 {
 #define KIND(code, name, noun) name,
@@ -276,8 +269,7 @@ static int format_fits(const struct cli *cli, const char *command)
 	if (strcmp(values, "text") == 0)
 		(void)fprintf(
 			stderr,
-			"%s: this command prints only text; omit --output-as "
-			"and --json\n",
+			"%s: this command prints only text; omit --output-as\n",
 			cli->program);
 	else
 		(void)fprintf(stderr,

@@ -45,7 +45,6 @@ static const char help[] =
 	"  --dry-run           only decide; change nothing\n"
 	"  --output-as=text|json\n"
 	"                      output format\n"
-	"  --json              the same as --output-as=json\n"
 	"  --config=FILE       configuration file (default: the "
 	"only one in " VOUCH_SYSCONFDIR ")\n"
 	"  --cluster=pacemaker|none\n"
@@ -71,14 +70,13 @@ static const char help[] =
 
 /* --- the command line --- */
 
-enum { CONFIG = 256, FOR_OPEN, FOR_REQUEST, DRY_RUN, OUTPUT_AS, JSON };
+enum { CONFIG = 256, FOR_OPEN, FOR_REQUEST, DRY_RUN, OUTPUT_AS };
 
 static const struct option known[] = {
 	{ "reason", required_argument, NULL, FOR_REQUEST },
 	{ "assert-down", required_argument, NULL, FOR_REQUEST },
 	{ "dry-run", no_argument, NULL, DRY_RUN },
 	{ "output-as", required_argument, NULL, OUTPUT_AS },
-	{ "json", no_argument, NULL, JSON },
 	{ "config", required_argument, NULL, CONFIG },
 	{ "cluster", required_argument, NULL, FOR_OPEN },
 	{ "node", required_argument, NULL, FOR_OPEN },
@@ -172,8 +170,6 @@ static enum status option_take(struct hook *hook, int found, const char *name,
 		return GO_ON;
 	case OUTPUT_AS:
 		return format_take(hook, optarg);
-	case JSON:
-		return format_take(hook, "json");
 	case 'q':
 		hook->quiet = 1;
 		return GO_ON;

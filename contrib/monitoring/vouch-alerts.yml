@@ -1,87 +1,22 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Alert rules for Prometheus. The times assume a scrape_interval of at most 15s, and synchronized clocks.
-# vouch itself does not depend on these rules.
+# Alert rules for Prometheus. `for` allows for delayed scrapes. vouch itself does not depend on these rules.
 groups:
   - name: vouch
-    interval: 4s
     rules:
-      # The node exporter repeats an outdated file forever. Only the nodes in this series are believed.
-      - record: vouch:current_status:timestamp
-        expr: >-
-          replication_status_timestamp_seconds and (time() - replication_status_timestamp_seconds < 40
-          or timestamp(replication_status_timestamp_seconds) - replication_status_timestamp_seconds < 20)
-      - record: vouch:primary_seen:timestamp
-        expr: >-
-          max by (cluster) (vouch:current_status:timestamp
-          and on (cluster, instance) (replication_current_primary == 1 or replication_site_other_primary == 1))
-      # The 40 seconds count from the last sight of a primary, so the delays of the timer and the scrape do not add to them.
-      # A cluster is remembered for a day while its nodes cannot be scraped.
-      - record: vouch:no_primary
-        expr: >-
-          group by (cluster) (replication_status_timestamp_seconds
-          or last_over_time(replication_status_timestamp_seconds[1d]) and on (instance) up == 0)
-          unless vouch:primary_seen:timestamp unless time() - max_over_time(vouch:primary_seen:timestamp[5m]) < 40
-      - alert: VouchNoPrimary
-        expr: vouch:no_primary
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.cluster }}: no node has seen a primary for 40 seconds"
-          description: "On any node, run: vouch status"
-      - alert: VouchNoFailover
-        expr: >-
-          group by (cluster) (replication_failover_possible unless on (cluster, instance) replication_site_follows == 1)
-          unless on (cluster) (replication_failover_possible == 1 and vouch:current_status:timestamp)
-          unless vouch:no_primary
-        for: 2m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.cluster }}: no standby is known to be able to take over if the primary fails"
-          description: "On any node, run: vouch status"
-      - alert: VouchAsynchronous
-        expr: max by (cluster) (replication_contract_k and vouch:current_status:timestamp) == 0
-        for: 2m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.cluster }}: replication is asynchronous, so only the primary has every commit"
-          description: "On any node, run: vouch contract show"
-      - alert: VouchMemberNotStreaming
-        expr: >-
-          group by (cluster, node) (replication_member_state) unless on (cluster, node)
-          (replication_member_state{state=~"streaming|accepts writes|commits blocked|out of transaction IDs"}
-          and on (cluster, instance) vouch:current_status:timestamp) unless on (cluster) vouch:no_primary
-        for: 3m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.cluster }}: {{ $labels.node }} is neither the primary nor a streaming standby"
-          description: "On any node, run: vouch status"
-      - alert: VouchStandbyBehind
-        expr: max by (cluster, node) (replication_not_received_bytes and on (cluster, instance) vouch:current_status:timestamp) > 67108864
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.cluster }}: {{ $labels.node }} lags by more than 64 MB of WAL"
-          description: "On any node, run: vouch status"
       - alert: VouchPromotionDenied
-        expr: >-
-          sum by (cluster, instance, rule, invariant) (increase(replication_promotion_denied_total[10m])) > 0
-          and on (cluster) vouch:no_primary
+        expr: sum by (cluster, instance, rule, invariant) (increase(replication_promotion_denied_total[10m])) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.cluster }}: there is no primary, and a promotion on {{ $labels.instance }} was vetoed"
-          description: "To see the cause and the fix, run on any node: vouch status"
+          summary: "{{ $labels.cluster }}: a promotion on {{ $labels.instance }} was vetoed by rule {{ $labels.rule }} ({{ $labels.invariant }})"
+          description: "Pacemaker does not retry the promotion while the cause of the veto remains (P6-F3). On {{ $labels.instance }}, run: vouch explain"
       - alert: VouchPromotionCutOff
         expr: sum by (cluster, instance) (increase(replication_promotion_crash_abort_total[10m])) > 0
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.cluster }}: a promotion on {{ $labels.instance }} was interrupted by a crash"
-          description: "To see which node is the primary, run on any node: vouch status"
+          description: "The records on disk decide which node is the primary (P6-F2). On any node, run: vouch status"
       - alert: VouchPromotionFailed
         expr: sum by (cluster, instance) (increase(replication_promotion_failed_total[10m])) > 0
         labels:
@@ -138,17 +73,23 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.cluster }}: an operator accepted data loss, and acknowledged commits may be missing"
+          summary: "{{ $labels.cluster }}: an operator accepted data loss, and acknowledged commits may be missing (P6-S1)"
           description: "This was not a failover. On any node, run: vouch explain loss"
+      - alert: VouchNoPrimary
+        expr: max by (cluster) (replication_current_primary) == 0 unless on (cluster) max by (cluster) (replication_site_other_primary) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.cluster }}: no node is known to be the primary"
+          description: "On any node, run: vouch status"
       - alert: VouchPrimaryDisputed
-        expr: >-
-          count by (cluster) (max by (cluster, node) (replication_current_primary
-          and on (cluster, instance) vouch:current_status:timestamp) == 1) > 1
+        expr: count by (cluster) (max by (cluster, node) (replication_current_primary) == 1) > 1
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.cluster }}: the nodes disagree about which node is the primary"
+          summary: "{{ $labels.cluster }}: the nodes disagree about which node is the primary (P6-A1)"
           description: "A node has outdated records, or is partitioned. On each node, run: vouch status"
       - alert: VouchSiteSilent
         expr: replication_site_other_nodes == 0
@@ -157,7 +98,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.cluster }}: {{ $labels.instance }} cannot reach any node of the other site"
-          description: "New commits exist at only one site. On {{ $labels.instance }}, run: vouch status"
+          description: "New commits exist at only one site (P6-S1). On {{ $labels.instance }}, run: vouch status"
       - alert: VouchSiteBehind
         expr: max by (cluster) (replication_site_lag_bytes) > 67108864
         for: 5m
@@ -165,7 +106,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.cluster }}: the standby site lags by more than 64 MB of WAL"
-          description: "This WAL exists only at the primary site. On any node, run: vouch status"
+          description: "This WAL exists only at the primary site (P6-S1). On any node, run: vouch status"
       - alert: VouchPromotionUnfinished
         expr: max by (cluster, instance) (replication_promotion_in_progress) == 1
         for: 5m
@@ -175,10 +116,9 @@ groups:
           summary: "{{ $labels.cluster }}: a promotion on {{ $labels.instance }} has not finished"
           description: "The promotion hangs, or was interrupted. The next start of PostgreSQL records its outcome. On {{ $labels.instance }}, run: vouch history"
       - alert: VouchMetricsOld
-        expr: replication_status_timestamp_seconds unless vouch:current_status:timestamp
-        for: 2m
+        expr: time() - node_textfile_mtime_seconds{file=~".*vouch.*"} > 600
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.cluster }}: vouch's metrics on {{ $labels.instance }} are out of date"
-          description: "Check the timer vouch-metrics@{{ $labels.cluster }}, and the clock. On {{ $labels.instance }}, run: vouch metrics"
+          summary: "{{ $labels.instance }}: vouch's metrics are more than ten minutes old"
+          description: "On {{ $labels.instance }}, run: vouch metrics"

@@ -3,7 +3,6 @@
  * function does before and after its work. */
 #include "api/database.h"
 
-#include "call/turn.h"
 #include "common/json.h"
 #include "common/program.h"
 #include "diagnosis/reports.h"
@@ -311,15 +310,11 @@ enum vouch_error_code vouch_status(struct vouch_database *database,
 	VOUCH_OWNED_JSON(json) = NULL;
 	struct vouch_error own = { 0 };
 	enum vouch_error_code code;
-	VOUCH_TURN(turn);
 
 	*status = NULL;
 	error = error ? error : &own;
 	VOUCH_TRY(vouch__database_enter(database, options, 0, error));
-	code = vouch__turn_take(database->call, &turn, error);
-	if (code == VOUCH_OK)
-		code = vouch__status_take(database->call, snapshot, error);
-	database->call->config.is_inspection = 0;
+	code = vouch__status_take(database->call, snapshot, error);
 	if (code == VOUCH_OK && snapshot->summary.count > 0)
 		json = vouch__status_document(snapshot);
 	vouch__cluster_snapshot_release(snapshot);

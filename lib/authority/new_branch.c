@@ -11,7 +11,6 @@
 #include "authority/receipts.h"
 #include "authority/seal.h"
 #include "common/os/paths.h"
-#include "explain/branch_veto.h"
 #include "explain/phrase.h"
 #include "explain/remedy.h"
 #include "evidence/judged_records.h"
@@ -35,6 +34,58 @@ struct vouch_deadline vouch__branch_soon(void)
 	return vouch__deadline_in(ASK_MS);
 }
 
+static const struct vouch_finding *unproven(const struct vouch_verdict *verdict,
+					    int first, int last)
+{
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		if (finding->outcome == VOUCH_UNPROVEN &&
+		    finding->rule >= first && finding->rule <= last)
+			return finding;
+	return NULL;
+}
+
+/* Omits the former members, unless a grant still names one of them. */
+static void former_members_omit(struct vouch_evidence *evidence,
+				uint32_t members)
+{
+	struct vouch_fencing_history *fencing = &evidence->fencing;
+	uint32_t kept = 0;
+
+	for (uint32_t node = members; node < evidence->node_count; node++)
+		for (uint32_t i = 0; i < evidence->grant_count; i++)
+			if (vouch__takes_part(evidence, i, (uint8_t)node))
+				return;
+	VOUCH_EACH (entry, fencing->entries, fencing->count)
+		if (entry->node < members)
+			fencing->entries[kept++] = *entry;
+	fencing->count = kept;
+	evidence->node_count = members;
+}
+
+/* The evidence of a running candidate omits the grants before its epoch. After
+ * the stop, such grants must not veto for a removed member or a reused epoch.
+ * Rule 310 reads no grant before the last one that happened (P6-A1). */
+static void older_grants_omit(struct vouch_evidence *evidence, uint32_t members)
+{
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	uint64_t last = 0;
+	uint32_t kept = 0;
+
+	vouch__decide(evidence, verdict);
+	if (!unproven(verdict, VOUCH_RULE_CLASS, VOUCH_RULE_GRANTS_AGREE))
+		return;
+	vouch__claims_restore(evidence);
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (vouch__grant_happened(grant) && grant->epoch > last)
+			last = grant->epoch;
+	VOUCH_EACH (grant, evidence->grants, evidence->grant_count)
+		if (grant->epoch >= last)
+			evidence->grants[kept++] = *grant;
+	evidence->grant_count = kept;
+	former_members_omit(evidence, members);
+	vouch__claims_judge(evidence);
+}
+
 static int is_loss_or_restore(const struct vouch_branching *it)
 {
 	return it->kind == VOUCH_KIND_ACCEPTED_LOSS ||
@@ -51,7 +102,7 @@ enum vouch_error_code vouch__branch_collect(struct vouch_branching *it)
 	if (is_loss_or_restore(it) && !vouch__sites_are_known(it->config) &&
 	    evidence->nodes[evidence->request.candidate].probe.condition ==
 		    VOUCH_ABSENT)
-		vouch__older_grants_omit(evidence, it->config->member_count);
+		older_grants_omit(evidence, it->config->member_count);
 	return VOUCH_OK;
 }
 
@@ -90,6 +141,26 @@ static uint64_t other_history(const struct vouch_branching *it)
 		       : 0;
 }
 
+/* If the stop of the database may end that veto, fills `verdict` as after the
+ * stop, and returns true. The claim is decided after the real stop (P6-A1). */
+static int stop_suppose(const struct vouch_branching *it,
+			const struct vouch_finding *finding,
+			struct vouch_verdict *verdict)
+{
+	VOUCH_LOCAL(struct vouch_evidence, stopped);
+
+	if (!is_loss_or_restore(it) ||
+	    (finding->rule != VOUCH_RULE_CLASS &&
+	     finding->rule != VOUCH_RULE_GRANTS_AGREE &&
+	     finding->rule != VOUCH_RULE_EXCLUSION))
+		return 0;
+	vouch__stop_suppose(&it->evidence, stopped);
+	if (!vouch__sites_are_known(it->config))
+		older_grants_omit(stopped, it->config->member_count);
+	vouch__decide(stopped, verdict);
+	return 1;
+}
+
 enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 					    enum vouch_branch_stage stage)
 {
@@ -98,17 +169,25 @@ enum vouch_error_code vouch__branch_preview(struct vouch_branching *it,
 	const int pending = stage == VOUCH_BEFORE_CONVERSION
 				    ? VOUCH_RULE_BRANCH_LINEAGE
 				    : VOUCH_RULE_BRANCH_STOPPED;
-	const uint32_t members = vouch__sites_are_known(it->config)
-					 ? 0
-					 : it->config->member_count;
-	struct vouch_finding veto;
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	VOUCH_LOCAL(struct vouch_verdict, stopped);
+	const struct vouch_finding *finding;
 
 	/* The operator is going to be asked for that. */
 	it->evidence.history.given_up = other_history(it);
-	if (vouch__branch_is_vetoed(&it->evidence, members, first, pending,
-				    &veto))
-		return veto_report(it, &veto);
-	return VOUCH_OK;
+	vouch__decide(&it->evidence, verdict);
+	finding = unproven(verdict, VOUCH_RULE_FORM, VOUCH_RULE_FORM);
+	if (!finding)
+		finding = unproven(verdict, first, pending - 1);
+	if (finding && stop_suppose(it, finding, stopped))
+		finding = unproven(stopped, first, VOUCH_RULE_INFORMED);
+	if (!finding)
+		finding =
+			unproven(verdict, VOUCH_RULE_INFORMED + 1, pending - 1);
+	if (!finding)
+		finding = unproven(verdict, VOUCH_RULE_BRANCH_BEFORE + 1,
+				   UINT16_MAX);
+	return finding ? veto_report(it, finding) : VOUCH_OK;
 }
 
 struct promotion_trial {
@@ -139,6 +218,20 @@ static uint8_t promotable_find(struct promotion_trial *trial)
 	return VOUCH_NO_NODE;
 }
 
+static int may_lack_commits(const struct vouch_verdict *verdict)
+{
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
+		if (finding->reason == VOUCH_R_GRANTS_DISAGREE ||
+		    finding->reason == VOUCH_R_LINEAGE_NUMBER)
+			return 1;
+	return unproven(verdict, VOUCH_RULE_AUTHORISED_FORK,
+			VOUCH_RULE_AUTHORISED_FORK) ||
+	       unproven(verdict, VOUCH_RULE_COVERAGE,
+			VOUCH_RULE_NONE_DISOWNED) ||
+	       unproven(verdict, VOUCH_RULE_SUSPENDED, VOUCH_RULE_RAISE_KEPT) ||
+	       unproven(verdict, VOUCH_RULE_READY + 1, VOUCH_RULE_HISTORY_WAL);
+}
+
 enum vouch_error_code vouch__branch_need_check(struct vouch_branching *it)
 {
 	VOUCH_OWNED(struct promotion_trial, trial) = malloc(sizeof(*trial));
@@ -157,7 +250,7 @@ enum vouch_error_code vouch__branch_need_check(struct vouch_branching *it)
 			"(P6-S1). To see what delays its promotion, run: "
 			"vouch status",
 			it->evidence.nodes[node].name);
-	if (!vouch__may_lack_commits(&trial->verdict))
+	if (!may_lack_commits(&trial->verdict))
 		return vouch__error_set(
 			it->error, VOUCH_E_STATE,
 			"%s has every acknowledged commit, so no new history "

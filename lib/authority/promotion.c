@@ -338,25 +338,12 @@ static enum vouch_decision judge_in_time(struct vouch_promotion *run,
  * response, a veto would name other nodes, and mislead the operator. */
 static int has_ended(struct vouch_promotion *run, enum vouch_decision decision)
 {
-	const struct vouch_config *config = run->config;
-	const struct vouch_member *self =
-		vouch__config_member(config, config->node);
-	struct vouch_error why = { 0 };
-	struct vouch_probe again;
-
 	if (decision != VOUCH_VETOED || run->own.condition != VOUCH_ABSENT)
 		return 0;
 	vouch__attempt_release(run->result);
-	/* The evidence does not keep the error of a query. */
-	if (!self || run->context->engine->probe(
-			     config, self,
-			     vouch__deadline_within(run->deadline,
-						    config->probe_timeout_ms),
-			     &again, &why) == VOUCH_OK)
-		VOUCH_COPY(why.text, "it responded only afterwards");
 	(void)vouch__error_set(run->error, VOUCH_E_ENGINE,
-			       "could not query this node's server: %s",
-			       vouch__error_quote(&why));
+			       "the server on this node stopped running or "
+			       "responding while the evidence was collected");
 	return 1;
 }
 

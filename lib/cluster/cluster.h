@@ -264,17 +264,13 @@ enum vouch_obstacle_kind {
 	VOUCH_OBSTACLE_BAN,		 /* the constraint */
 	VOUCH_OBSTACLE_PROMOTION_BAN,	 /* the constraint */
 	VOUCH_OBSTACLE_UNHEALTHY,	 /* the attribute, its colour */
-	VOUCH_OBSTACLE_FAILURES,	 /* the exit reason, the resource */
+	VOUCH_OBSTACLE_FAILURES,	 /* -, the resource */
 	VOUCH_OBSTACLE_INSTANCES,	 /* clone-max, its place */
 	/* To the fencing of one node. */
 	VOUCH_OBSTACLE_DEVICE_STOPPED, /* the device, the place of its role */
 	VOUCH_OBSTACLE_DEVICE_BANNED,  /* a constraint, the device */
 	VOUCH_OBSTACLE_LEVEL,	       /* the level, the device */
 };
-
-enum { VOUCH_FAIL_COUNT_INFINITY = 1000000 };
-/* The id of the ban that vouch rejoin places begins with this. */
-#define VOUCH_REJOIN_BAN "vouch-rejoin"
 
 struct vouch_obstacle {
 	enum vouch_obstacle_kind kind;
@@ -299,10 +295,7 @@ struct vouch_node_state {
 	/* The resource's newest operation there that failed, or was done with a
 	 * warning, and was not cleaned up since. */
 	char action[VOUCH_NAME_SIZE]; /* "promote" */
-	char result[VOUCH_NAME_SIZE]; /* "not running", as crm_mon words it */
 	uint8_t is_warning;
-	uint8_t is_latest; /* no later operation there has a result */
-	int fail_count;	   /* VOUCH_FAIL_COUNT_INFINITY after a failed start */
 	uint8_t is_unlisted; /* the parameter `members` lacks this node */
 	uint64_t when_s; /* by that node's clock; 0: not told */
 	char reason[VOUCH_TEXT_SIZE]; /* the agent's words */

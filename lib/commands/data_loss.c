@@ -65,7 +65,7 @@ void loss_show(const struct vouch_loss *loss, FILE *out)
 			loss->ahead, loss->node);
 	vouch__summary_write(&words, 0, out);
 	(void)fputs("For this one case, you waive the guarantee that no "
-		    "acknowledged commit is lost.\n"
+		    "acknowledged commit is lost (P6-S1).\n"
 		    "Your name, your reason and the extent of the loss are "
 		    "recorded permanently.\n",
 		    out);

@@ -49,8 +49,6 @@ enum vouch_error_code vouch__error_prefix(struct vouch_error *error,
 	__attribute__((format(printf, 2, 3)));
 /* Removes such a prefix, if the text has it. */
 void vouch__error_unprefix(struct vouch_error *error, const char *prefix);
-/* Returns the text from the server's FATAL on, or else the whole text. */
-const char *vouch__error_quote(const struct vouch_error *error);
 
 #define VOUCH_NO_MEMORY(error)                                                 \
 	vouch__error_set(error, VOUCH_E_MEMORY, "out of memory")

@@ -100,7 +100,6 @@ struct vouch_config {
 	int contract_is_unknown; /* no parameter: its record is unreadable */
 	int awaits_archiver; /* no parameter: no promotion follows this stop */
 	int may_drop_root;   /* no parameter: for good, if a fork fails */
-	int is_inspection;   /* no parameter: see call/turn.h */
 	/* The operator who ran the command, for the records (P6-O1). These
 	 * are no parameters, and they are empty in an agent. */
 	char operator_name[VOUCH_NAME_SIZE];

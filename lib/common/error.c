@@ -96,10 +96,3 @@ void vouch__error_unprefix(struct vouch_error *error, const char *prefix)
 	    vouch__starts_with(text + strlen(prefix), ": "))
 		memmove(text, text + length, strlen(text + length) + 1);
 }
-
-const char *vouch__error_quote(const struct vouch_error *error)
-{
-	const char *fatal = strstr(error->text, "FATAL:  ");
-
-	return fatal ? fatal : error->text;
-}

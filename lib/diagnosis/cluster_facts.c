@@ -417,16 +417,13 @@ static enum vouch_answer report_check(const struct vouch_facts *facts,
 		const char *to = vouch__facts_name(facts, pair[!i]);
 		const int is_rejected = vouch__list_has(
 			facts->reports[pair[i]].rejected_by, " ", to);
-		const char *error =
-			is_rejected ? facts->reports[pair[i]].rejection : "";
 
 		if (!is_rejected && !is_cut_off(facts, pair[i], pair[!i]))
 			continue;
-		VOUCH_PRINT(result->why, "PostgreSQL on %s %s from %s%s%.180s.",
-			    to,
+		VOUCH_PRINT(result->why, "PostgreSQL on %s %s from %s.", to,
 			    is_rejected ? "rejects vouch's login"
 					: "has not responded to a connection",
-			    from, error[0] ? ": " : "", error);
+			    from);
 		return is_rejected ? VOUCH_NO : VOUCH_UNKNOWN;
 	}
 	return VOUCH_YES;
@@ -546,22 +543,13 @@ void vouch__successors_find(struct vouch_facts *facts, uint8_t lost,
 			    struct vouch_evidence *changed,
 			    struct vouch_verdict *verdict)
 {
+	/* Without the records in this node's WAL, the number of synchronous
+	 * standbys is unknown. */
+	if (facts->evidence->rows.condition != VOUCH_PRESENT)
+		return;
 	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
-		struct vouch_successor *successor = &facts->successors[i];
-
-		if (i == lost || !vouch__facts_is_standby(facts, i))
-			continue;
-		/* Without the records in this node's WAL, the number of
-		 * synchronous standbys is unknown. */
-		if (facts->evidence->rows.condition == VOUCH_PRESENT) {
+		if (i != lost && vouch__facts_is_standby(facts, i))
 			successor_find(facts, lost, i, changed, verdict);
-		} else if (report_check(facts, i, i, successor) == VOUCH_NO) {
-			successor->ready = VOUCH_NO;
-			successor->is_obstructed = 1;
-		} else {
-			VOUCH_COPY(successor->why, facts->doubt);
-			successor->is_unconfirmed = facts->doubt[0] != '\0';
-		}
 	}
 }
 

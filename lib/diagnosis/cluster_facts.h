@@ -123,7 +123,6 @@ struct vouch_facts {
 	enum vouch_report_state reported[VOUCH_NODES_MAX];
 	/* Indexes depend on a collation version that this standby lacks. */
 	uint8_t has_other_collation[VOUCH_NODES_MAX];
-	uint8_t has_unchecked_collation[VOUCH_NODES_MAX]; /* the query failed */
 	/* Why a standby may fail in a failover. Pacemaker waits for each
 	 * standby, and may choose any, so this concerns every successor. */
 	char doubt[VOUCH_SENTENCE_SIZE];

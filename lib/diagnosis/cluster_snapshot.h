@@ -196,9 +196,6 @@ struct look {
 	/* Why the cluster manager would not make that standby the primary;
 	 * VOUCH_OK: it would, or it was not asked. */
 	struct vouch_error kept_away[VOUCH_NODES_MAX];
-	/* Why the CIB files, the placement or the collations were not checked.
-	 */
-	struct vouch_error cib_uncompared, unsimulated, unsorted;
 	/* Other programs that manage this node's server. */
 	struct vouch_inventory managers;
 };
@@ -225,10 +222,6 @@ snapshot_local_read(struct vouch_context *context,
 
 /* Returns a member's lag, also if the primary is at the other site. */
 struct vouch_lag snapshot_lag(const struct look *snapshot, uint32_t member);
-
-/* Writes "01:36", or "21 Dec 01:36" for another day, in this machine's time
- * zone. The text is empty for 0. */
-void snapshot_time_text(uint64_t when_s, char text[VOUCH_SINCE_SIZE]);
 
 /* These are the parts of snapshot_take(). */
 void snapshot_records_read(struct vouch_context *context,

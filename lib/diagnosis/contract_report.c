@@ -168,11 +168,9 @@ static struct summary summarize(const struct look *snapshot)
 		if (i == 0 || now < result.now)
 			result.now = now;
 	}
-	/* The status decides about the first failure. */
-	if (vouch__status_failover(snapshot) != VOUCH_YES)
+	if (contract_pinned(snapshot) != VOUCH_YES ||
+	    snapshot->fences != VOUCH_YES || snapshot->disowned != 0)
 		result.now = 0;
-	else if (result.now == 0)
-		result.now = 1;
 	return result;
 }
 
@@ -336,6 +334,57 @@ static void type_say(struct saying *it, const char *why, const char *command)
 	vouch__summary_type(it->summary, "", "%s", command);
 }
 
+/* Names the synchronous standbys that could not prove a failover now. */
+static void missing_say(struct saying *it)
+{
+	struct vouch_name_list missing = { 0 };
+	char text[VOUCH_PHRASE_SIZE];
+
+	for (uint32_t i = 0; i < it->snapshot->config->member_count; i++) {
+		const char *name = it->snapshot->config->members[i].name;
+
+		if (vouch__terms_has(&it->snapshot->contract.in_force, name) &&
+		    contract_doubt(it->snapshot, i))
+			vouch__name_list_add(&missing, name);
+	}
+	if (missing.count == 0)
+		return;
+	vouch__name_list_join(&missing, "and", text);
+	vouch__summary_say(it->summary, "survives_now",
+			   "Not available for a failover: %s. To see why, "
+			   "run:",
+			   text);
+	vouch__summary_type(it->summary, "", "vouch status");
+}
+
+/* Names the first obstacle to a failover that has to be fixed. */
+static void obstacle_say(struct saying *it)
+{
+	const struct look *snapshot = it->snapshot;
+	char command[VOUCH_COMMAND_SIZE];
+
+	/* If the command does not fit, none is advised. */
+	(void)!VOUCH_BUILD(command, NULL, "vouch restart %s", it->primary);
+	if (snapshot->fences == VOUCH_NO)
+		type_say(it,
+			 "Fencing is disabled. To see how to fix that, run:",
+			 "vouch doctor");
+	else if (is_contract_changing(snapshot))
+		type_say(it, "To see the fix, run:", "vouch status");
+	else if (contract_pinned(snapshot) != VOUCH_YES)
+		type_say(it,
+			 "The primary is not running with the settings that "
+			 "vouch requires. To fix that, run:",
+			 command);
+	else if (snapshot->disowned != 0)
+		type_say(it,
+			 "For some time, the primary acknowledged commits "
+			 "without synchronous replication. For details, run:",
+			 "vouch status");
+	else
+		missing_say(it);
+}
+
 static void losses_say(struct saying *it)
 {
 	const char *primary = it->primary;
@@ -365,16 +414,16 @@ static void losses_say(struct saying *it)
 				   "If %s fails now, a standby is "
 				   "promoted, " VOUCH_NONE_WILL_MISS,
 				   primary);
-	} else if (vouch__status_failover(it->snapshot) == VOUCH_UNKNOWN) {
-		type_say(it,
-			 "vouch could not determine whether a failover is "
-			 "possible. To see why, run:",
-			 "vouch status");
+	} else if (it->snapshot->fences == VOUCH_UNKNOWN) {
+		vouch__summary_say(
+			it->summary, "fencing",
+			"vouch could not determine whether a failover is "
+			"possible. Run this command as root.");
 	} else {
 		vouch__summary_say(it->summary, "survives_now",
 				   "If %s fails now, no failover is possible.",
 				   primary);
-		type_say(it, "To see why, run:", "vouch status");
+		obstacle_say(it);
 	}
 }
 
@@ -495,7 +544,8 @@ enum vouch_error_code vouch__contract_show(struct vouch_call *call, FILE *out,
 					   struct vouch_error *error)
 {
 	VOUCH_LOCAL(struct look, snapshot);
-	enum vouch_error_code code = vouch__status_take(call, snapshot, error);
+	enum vouch_error_code code = snapshot_take(
+		call, SNAPSHOT_CONTRACT | SNAPSHOT_WRITERS, snapshot, error);
 
 	if (code == VOUCH_OK) {
 		*error = snapshot->unread;

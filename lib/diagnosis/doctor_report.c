@@ -19,7 +19,7 @@ enum vouch_error_code vouch__doctor(struct vouch_call *call,
 				      SNAPSHOT_FITNESS | SNAPSHOT_WRITERS,
 			      snapshot, error);
 
-	findings->count = findings->omission_count = 0;
+	findings->count = 0;
 	if (code == VOUCH_OK || snapshot->refusal.code != VOUCH_OK)
 		vouch__doctor_examine(snapshot, findings);
 	vouch__cluster_snapshot_release(snapshot);
@@ -48,27 +48,13 @@ static struct json_object *finding_json(const struct doctor_finding *finding)
 	return json;
 }
 
-static void omission_describe(const struct doctor_omission *omission,
-			      struct doctor_finding *line)
-{
-	*line = (struct doctor_finding){ .id = "not-run",
-					 .invariant = "P6-F1" };
-	VOUCH_PRINT(line->text, "%.500s. Not checked: %.500s", omission->cause,
-		    omission->checks);
-}
-
 struct json_object *vouch__doctor_json(const struct doctor_findings *findings)
 {
 	struct json_object *list = json_object_new_array();
-	struct doctor_finding line;
 
 	for (uint32_t i = 0; list && i < findings->count; i++)
 		(void)json_object_array_add(list,
 					    finding_json(&findings->list[i]));
-	for (uint32_t i = 0; list && i < findings->omission_count; i++) {
-		omission_describe(&findings->omissions[i], &line);
-		(void)json_object_array_add(list, finding_json(&line));
-	}
 	return list;
 }
 
@@ -135,7 +121,7 @@ static int self_advice_drop(const char *node, struct vouch_summary *summary)
 	return 1;
 }
 
-static uint32_t doctor_count(const struct doctor_findings *findings,
+uint32_t vouch__doctor_count(const struct doctor_findings *findings,
 			     enum doctor_outcome outcome)
 {
 	uint32_t count = 0;
@@ -145,53 +131,32 @@ static uint32_t doctor_count(const struct doctor_findings *findings,
 	return count;
 }
 
-/* A fault explains the checks that it has prevented. */
-enum doctor_outcome
-vouch__doctor_outcome(const struct doctor_findings *findings)
-{
-	if (doctor_count(findings, DOCTOR_UNKNOWN) > 0)
-		return DOCTOR_UNKNOWN;
-	if (doctor_count(findings, DOCTOR_BAD) > 0)
-		return DOCTOR_BAD;
-	return findings->omission_count > 0 ? DOCTOR_UNKNOWN : DOCTOR_WELL;
-}
-
 void vouch__doctor_write(const struct look *snapshot,
 			 const struct doctor_findings *findings, int with_proof,
 			 int on_terminal, FILE *out)
 {
 	const uint32_t trouble =
-		findings->count - doctor_count(findings, DOCTOR_WELL);
+		findings->count - vouch__doctor_count(findings, DOCTOR_WELL);
 	struct vouch_summary shown = snapshot->summary;
 	const int needs_cause =
 		self_advice_drop(snapshot->config->node, &shown);
-	struct doctor_finding line;
-	uint32_t omitted = 0, total;
 
-	VOUCH_EACH (one, findings->omissions, findings->omission_count)
-		omitted += one->count;
-	total = findings->count + omitted;
 	vouch__summary_write(&shown, on_terminal, out);
 	if (trouble > 0)
 		(void)fprintf(out, "\n%u of %u checks need%s attention:\n",
-			      trouble, total, trouble == 1 ? "s" : "");
+			      trouble, findings->count,
+			      trouble == 1 ? "s" : "");
 	else if (needs_cause)
 		(void)fprintf(out,
 			      "\nNone of the %u checks found the cause. For "
 			      "details, run: vouch status --proof\n",
-			      total);
-	else if (omitted == 0)
-		(void)fprintf(out, "\nAll %u checks passed.\n", total);
+			      findings->count);
+	else
+		(void)fprintf(out, "\nAll %u checks passed.\n",
+			      findings->count);
 	for (uint32_t i = 0; i < findings->count; i++) {
 		if (with_proof || findings->list[i].outcome != DOCTOR_WELL)
 			finding_write(&findings->list[i], with_proof, out);
-	}
-	if (omitted > 0)
-		(void)fprintf(out, "\n%u of %u checks could not run:\n",
-			      omitted, total);
-	VOUCH_EACH (one, findings->omissions, findings->omission_count) {
-		omission_describe(one, &line);
-		finding_write(&line, with_proof, out);
 	}
 	if (with_proof)
 		return;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * This file answers load balancers and Prometheus. A load balancer asks often,
- * so no cluster manager is queried for it. The metrics are those of the status.
- * Their labels are only names and fixed texts, so nothing has to be escaped.
+ * This file answers load balancers and Prometheus. Both ask often, so no
+ * cluster manager is queried. The labels of a metric are only names and
+ * numbers, so nothing has to be escaped.
  */
 #include "diagnosis/reports.h"
 
@@ -12,7 +12,6 @@
 #include "call/call.h"
 #include "common/json.h"
 #include "kernel/rules.h"
-#include "records/authority/operator_records.h"
 
 enum {
 	IS_PRIMARY = 1,
@@ -148,79 +147,35 @@ struct json_object *vouch__health_json(const struct vouch_health *health)
 	field_text(json, "node", health->node);
 	field_text(json, "role", health->role);
 	vouch__lag_put(json, &health->lag, health->lag.not_replayed);
-	status_failover_put(health->failover, json);
 	if (health->reason[0] != '\0')
 		field_text(json, "reason", health->reason);
 	return json;
-}
-
-static enum vouch_error_code counters_read(struct vouch_call *call,
-					   struct look *snapshot,
-					   struct vouch_error *error)
-{
-	const struct vouch_deadline deadline =
-		vouch__deadline_in(call->timeout_ms);
-	VOUCH_LOCAL(struct vouch_config, local);
-	VOUCH_LOCAL(struct vouch_losses, losses);
-	VOUCH_OWNED_CONTEXT(context) = { .progress = NULL };
-
-	*local = call->config;
-	VOUCH_COPY(local->manager, "none");
-	VOUCH_TRY(vouch__context_open(&context, local, 0, deadline, error));
-	snapshot->loss_count = -1;
-	if (vouch__losses_read(&context, deadline, losses, VOUCH_IGNORED) ==
-	    VOUCH_OK)
-		snapshot->loss_count = losses->count;
-	if (snapshot->loss_count > 0)
-		snapshot->last_loss = losses->items[losses->count - 1];
-	return vouch__attempt_counts_read(context.journal, &snapshot->attempts,
-					  error);
 }
 
 enum vouch_error_code vouch__metrics_take(struct vouch_call *call,
 					  struct look *snapshot,
 					  struct vouch_error *error)
 {
-	char begun[VOUCH_CLOCK_SIZE];
-
-	/* No metric may be older than the time that it is published with. */
-	vouch__clock_utc(begun);
-	VOUCH_TRY(vouch__status_take(call, snapshot, error));
-	VOUCH_COPY(snapshot->when, begun);
-	return counters_read(call, snapshot, error);
+	return snapshot_take(call, SNAPSHOT_ATTEMPTS, snapshot, error);
 }
 
-static void head(FILE *out, const char *name, const char *help)
+static void head(FILE *out, const char *name, const char *type,
+		 const char *help)
 {
 	(void)fprintf(out,
 		      "# HELP replication_%s %s\n# TYPE replication_%s %s\n",
-		      name, help, name,
-		      vouch__ends_with(name, "_total") ? "counter" : "gauge");
-}
-
-/* A negative value is unknown, and is left out. Further labels begin with a
- * comma. */
-static void sample(FILE *out, const struct look *snapshot, const char *name,
-		   const char *labels, int64_t value)
-{
-	if (value >= 0)
-		(void)fprintf(out,
-			      "replication_%s{cluster=\"%s\"%s} %" PRId64 "\n",
-			      name, snapshot->config->name, labels, value);
+		      name, help, name, type);
 }
 
 static void one(FILE *out, const struct look *snapshot, const char *name,
-		const char *help, int64_t value)
+		const char *type, const char *help, int64_t value)
 {
-	head(out, name, help);
-	sample(out, snapshot, name, "", value);
-}
-
-static int64_t unix_time(const char *utc)
-{
-	struct tm at = { 0 };
-
-	return strptime(utc, "%Y-%m-%dT%H:%M:%SZ", &at) ? timegm(&at) : -1;
+	head(out, name, type, help);
+	/* Not known is not zero. */
+	if (value >= 0)
+		(void)fprintf(out,
+			      "replication_%s{cluster=\"%s\"} %" PRId64 "\n",
+			      name, snapshot->config->name, value);
 }
 
 static uint64_t denied_by(const struct vouch_attempt_counts *tally,
@@ -232,15 +187,14 @@ static uint64_t denied_by(const struct vouch_attempt_counts *tally,
 	return 0;
 }
 
-/* Each rule is always listed, so that its first veto is an increase. */
+/* Every rule is listed from the start, so that its first veto is an increase.
+ */
 static void denied_write(FILE *out, const struct look *snapshot,
 			 const struct vouch_attempt_counts *tally)
 {
-	static const char name[] = "promotion_denied_total";
 	uint64_t rest = tally->denied;
-	char labels[VOUCH_TEXT_SIZE];
 
-	head(out, name,
+	head(out, "promotion_denied_total", "counter",
 	     "Promotions vetoed on this node, by the deciding rule.");
 	VOUCH_EACH (rule, vouch__rules, vouch__rule_count) {
 		uint64_t count = denied_by(tally, rule->id);
@@ -248,88 +202,70 @@ static void denied_write(FILE *out, const struct look *snapshot,
 		if (rule->kind != VOUCH_RULE_REQUIRED)
 			continue;
 		rest -= count;
-		VOUCH_PRINT(labels, ",rule=\"%d\",invariant=\"%s\"", rule->id,
-			    rule->invariant);
-		sample(out, snapshot, name, labels, (int64_t)count);
+		(void)fprintf(
+			out,
+			"replication_promotion_denied_total{cluster=\"%s\","
+			"rule=\"%d\",invariant=\"%s\"} %" PRIu64 "\n",
+			snapshot->config->name, rule->id, rule->invariant,
+			count);
 	}
-	sample(out, snapshot, name, ",rule=\"unknown\",invariant=\"unknown\"",
-	       (int64_t)rest);
+	(void)fprintf(out,
+		      "replication_promotion_denied_total{cluster=\"%s\","
+		      "rule=\"unknown\",invariant=\"unknown\"} %" PRIu64 "\n",
+		      snapshot->config->name, rest);
 }
 
-static void members_write(FILE *out, const struct look *snapshot,
+static void primary_write(FILE *out, const struct look *snapshot,
 			  const struct vouch_holding *holding)
 {
-	static const char *const metrics[][2] = {
-		{ "member_state",
-		  "1 for the state that vouch status shows for a member." },
-		{ "current_primary", "1 for the node that is the primary, as "
-				     "seen from this node." },
-		{ "member_can_take_over",
-		  "1 for a standby that could take over now." },
-		{ "lag_bytes", "Bytes of the primary's WAL that a standby has "
-			       "not replayed yet." },
-		{ "not_received_bytes",
-		  "Bytes of WAL that a standby has not received yet." },
-	};
-	char labels[VOUCH_TEXT_SIZE];
+	const struct vouch_config *config = snapshot->config;
 
-	for (size_t at = 0; at < VOUCH_COUNT(metrics); at++) {
-		head(out, metrics[at][0], metrics[at][1]);
-		for (uint8_t i = 0; i < snapshot->config->member_count; i++) {
-			const char *node = snapshot->config->members[i].name;
-			const struct vouch_lag lag = snapshot_lag(snapshot, i);
-			const int is_standby =
-				snapshot->probes[i].in_recovery == VOUCH_YES;
-			const int64_t values[VOUCH_COUNT(metrics)] = {
-				1,
-				strcmp(node, holding->holder) == 0,
-				status_member_takes_over(snapshot, i),
-				is_standby ? lag.not_replayed : -1,
-				is_standby ? lag.not_received : -1,
-			};
-
-			VOUCH_PRINT(labels, ",node=\"%s\"", node);
-			if (at == 0)
-				vouch__append(labels, sizeof(labels), ",",
-					      "state=\"%s\"",
-					      status_member_state(snapshot, i));
-			sample(out, snapshot, metrics[at][0], labels,
-			       values[at]);
-		}
-	}
+	head(out, "current_primary", "gauge",
+	     "1 for the node that is the primary, as seen from this node.");
+	VOUCH_EACH (member, config->members, config->member_count)
+		(void)fprintf(out,
+			      "replication_current_primary{cluster=\"%s\","
+			      "node=\"%s\"} %d\n",
+			      config->name, member->name,
+			      strcmp(member->name, holding->holder) == 0);
 }
 
-static void failover_write(FILE *out, const struct look *snapshot)
+/* Only standbys that respond are listed, and an unknown lag is left out. */
+static void lag_write(FILE *out, const struct look *snapshot, const char *name,
+		      const char *help, int is_replayed)
 {
-	const int has_contract =
-		status_is_complete(snapshot) &&
-		vouch__facts_last_primary(&snapshot->scene) != VOUCH_NO_NODE &&
-		!(snapshot->sites && site_follows(snapshot->sites));
+	const struct vouch_config *config = snapshot->config;
 
-	one(out, snapshot, "status_timestamp_seconds",
-	    "Unix time at which this node began to collect these metrics.",
-	    unix_time(snapshot->when));
-	one(out, snapshot, "failover_possible",
-	    "1 if a standby could take over now, and 0 if none could or that "
-	    "is unknown.",
-	    vouch__status_failover(snapshot) == VOUCH_YES);
-	one(out, snapshot, "contract_k",
-	    "Number of standbys that must acknowledge each commit now.",
-	    has_contract ? synchronous_standbys(snapshot) : -1);
+	head(out, name, "gauge", help);
+	for (uint32_t i = 0; i < config->member_count; i++) {
+		struct vouch_lag lag = snapshot_lag(snapshot, i);
+		int64_t bytes =
+			is_replayed ? lag.not_replayed : lag.not_received;
+
+		if (snapshot->probes[i].in_recovery == VOUCH_YES && bytes >= 0)
+			(void)fprintf(
+				out,
+				"replication_%s{cluster=\"%s\",node=\"%s\"} "
+				"%" PRId64 "\n",
+				name, config->name, config->members[i].name,
+				bytes);
+	}
 }
 
 static void losses_write(FILE *out, const struct look *snapshot)
 {
 	const struct vouch_loss *last = &snapshot->last_loss;
+	struct tm at = { 0 };
 
-	one(out, snapshot, "signed_loss_total",
+	one(out, snapshot, "signed_loss_total", "counter",
 	    "Number of times that an operator accepted data loss, on any "
 	    "node.",
 	    snapshot->loss_count);
-	one(out, snapshot, "signed_loss_timestamp_seconds",
+	one(out, snapshot, "signed_loss_timestamp_seconds", "gauge",
 	    "Unix time at which data loss was last accepted.",
-	    unix_time(last->signed_at));
-	one(out, snapshot, "signed_loss_bound_seconds",
+	    strptime(last->signed_at, "%Y-%m-%dT%H:%M:%SZ", &at) ? timegm(&at)
+								 : -1);
+	one(out, snapshot, "signed_loss_bound_seconds", "gauge",
 	    "Upper bound of the last accepted data loss, in seconds of "
 	    "commits.",
 	    last->bound == VOUCH_BOUND_PROVEN
@@ -340,12 +276,12 @@ static void losses_write(FILE *out, const struct look *snapshot)
 /* The crashing statement is left out, because it may contain users' data. */
 static void findings_write(FILE *out, const struct look *snapshot)
 {
-	one(out, snapshot, "primary_crashes_total",
+	one(out, snapshot, "primary_crashes_total", "counter",
 	    "Crashes of PostgreSQL on this node while it was the primary.",
 	    (int64_t)snapshot->crashes[snapshot->here].total);
 	VOUCH_EACH (row, finding_rows, finding_row_count) {
 		if (row->metric)
-			one(out, snapshot, row->metric, row->help,
+			one(out, snapshot, row->metric, "gauge", row->help,
 			    finding_is_local(row, snapshot, NULL));
 	}
 }
@@ -357,7 +293,7 @@ static void modules_write(FILE *out, const struct look *snapshot)
 	VOUCH_EACH (module, snapshot->modules, snapshot->config->member_count)
 		count += module->status == VOUCH_MODULE_OFF ||
 			 module->status == VOUCH_MODULE_DEGRADED;
-	one(out, snapshot, "servers_without_module",
+	one(out, snapshot, "servers_without_module", "gauge",
 	    "Servers that lack the server module, although it is on. To load "
 	    "it, run: vouch restart",
 	    snapshot->config->loads_module ? count : -1);
@@ -365,14 +301,14 @@ static void modules_write(FILE *out, const struct look *snapshot)
 
 static void wraparound_write(FILE *out, const struct look *snapshot)
 {
-	one(out, snapshot, "transaction_ids_left",
+	one(out, snapshot, "transaction_ids_left", "gauge",
 	    "Transaction IDs that the primary can assign before it rejects "
 	    "writes.",
 	    vouch__pg_ids_left(&snapshot->wraparound, VOUCH_PG_XIDS));
-	one(out, snapshot, "multixact_ids_left",
+	one(out, snapshot, "multixact_ids_left", "gauge",
 	    "Multixact IDs that the primary can still assign.",
 	    vouch__pg_ids_left(&snapshot->wraparound, VOUCH_PG_MULTIXACTS));
-	head(out, "wraparound_cause",
+	head(out, "wraparound_cause", "gauge",
 	     "1 for the kind of object that holds VACUUM back on the primary.");
 	if (snapshot->wraparound.primary)
 		(void)fprintf(out,
@@ -384,19 +320,19 @@ static void wraparound_write(FILE *out, const struct look *snapshot)
 
 static void policies_write(FILE *out, const struct look *snapshot)
 {
-	one(out, snapshot, "policy_lowered_total",
+	one(out, snapshot, "policy_lowered_total", "counter",
 	    "Times that the policy lowered the contract on this node.",
 	    (int64_t)snapshot->policy.lowered);
-	one(out, snapshot, "policy_raised_total",
+	one(out, snapshot, "policy_raised_total", "counter",
 	    "Times that the policy raised the contract on this node.",
 	    (int64_t)snapshot->policy.raised);
-	one(out, snapshot, "policy_rejoined_total",
+	one(out, snapshot, "policy_rejoined_total", "counter",
 	    "Times that the policy rejoined this node.",
 	    (int64_t)snapshot->policy.rejoined);
-	one(out, snapshot, "policy_revoked_total",
+	one(out, snapshot, "policy_revoked_total", "counter",
 	    "Times that the policy narrowed the synchronous set on this node.",
 	    (int64_t)snapshot->policy.revoked);
-	one(out, snapshot, "policy_returned_total",
+	one(out, snapshot, "policy_returned_total", "counter",
 	    "Times that the policy restored a synchronous standby on this "
 	    "node.",
 	    (int64_t)snapshot->policy.returned);
@@ -405,16 +341,16 @@ static void policies_write(FILE *out, const struct look *snapshot)
 static void sites_write(FILE *out, const struct look *snapshot,
 			const struct site_view *view)
 {
-	one(out, snapshot, "site_follows",
+	one(out, snapshot, "site_follows", "gauge",
 	    "1 if this node is at the standby site.",
 	    view ? site_follows(view) : -1);
-	one(out, snapshot, "site_other_nodes",
+	one(out, snapshot, "site_other_nodes", "gauge",
 	    "Number of nodes at the other site that respond.",
 	    view ? (int64_t)site_others_answering(view) : -1);
-	one(out, snapshot, "site_other_primary",
+	one(out, snapshot, "site_other_primary", "gauge",
 	    "1 if a node at the other site accepts writes.",
 	    view ? site_other_primary(view) < view->both.member_count : -1);
-	one(out, snapshot, "site_lag_bytes",
+	one(out, snapshot, "site_lag_bytes", "gauge",
 	    "Bytes of the primary's WAL that the standby site has not "
 	    "received.",
 	    view ? site_lag(view) : -1);
@@ -428,19 +364,19 @@ void vouch__metrics_write(const struct look *snapshot, FILE *out)
 	vouch__holding_tell(snapshot->config, snapshot->grants,
 			    snapshot->grant_count, snapshot->probes, &holding);
 
-	one(out, snapshot, "promotion_requests_total",
+	one(out, snapshot, "promotion_requests_total", "counter",
 	    "Promotions requested on this node.", (int64_t)tally->requests);
-	one(out, snapshot, "promotion_success_total",
+	one(out, snapshot, "promotion_success_total", "counter",
 	    "Promotions that succeeded on this node.",
 	    (int64_t)tally->succeeded);
 	denied_write(out, snapshot, tally);
-	one(out, snapshot, "promotion_crash_abort_total",
+	one(out, snapshot, "promotion_crash_abort_total", "counter",
 	    "Promotions on this node that a crash interrupted.",
 	    (int64_t)tally->crash_aborted);
-	one(out, snapshot, "promotion_failed_total",
+	one(out, snapshot, "promotion_failed_total", "counter",
 	    "Promotions on this node that failed with an error.",
 	    (int64_t)tally->failed);
-	one(out, snapshot, "promotion_rejected_total",
+	one(out, snapshot, "promotion_rejected_total", "counter",
 	    "Promotion requests on this node that were rejected without a "
 	    "decision.",
 	    (int64_t)tally->rejected);
@@ -450,20 +386,25 @@ void vouch__metrics_write(const struct look *snapshot, FILE *out)
 	policies_write(out, snapshot);
 	losses_write(out, snapshot);
 	sites_write(out, snapshot, snapshot->sites);
-	failover_write(out, snapshot);
-	members_write(out, snapshot, &holding);
-	one(out, snapshot, "current_epoch",
+	primary_write(out, snapshot, &holding);
+	lag_write(out, snapshot, "lag_bytes",
+		  "Bytes of the primary's WAL that a standby has not "
+		  "replayed yet.",
+		  1);
+	lag_write(out, snapshot, "not_received_bytes",
+		  "Bytes of WAL that a standby has not received yet.", 0);
+	one(out, snapshot, "current_epoch", "gauge",
 	    "Epoch of the primary. Each promotion raises the epoch.",
 	    holding.epoch ? (int64_t)holding.epoch : -1);
-	one(out, snapshot, "promotion_in_progress",
+	one(out, snapshot, "promotion_in_progress", "gauge",
 	    "1 while the last promotion request on this node has no outcome "
 	    "yet.",
 	    tally->in_progress);
-	one(out, snapshot, "promotion_validation_duration_ms",
+	one(out, snapshot, "promotion_validation_duration_ms", "gauge",
 	    "Duration of the last promotion decision on this node, including "
 	    "the collection of evidence.",
 	    tally->validation_ms);
-	one(out, snapshot, "promotion_transition_duration_ms",
+	one(out, snapshot, "promotion_transition_duration_ms", "gauge",
 	    "Duration of the last promotion of this node, after the decision.",
 	    tally->transition_ms);
 }

@@ -8,6 +8,8 @@
 
 /* --- vouch status --------------------------------------------------------- */
 
+/* These functions make the report of `vouch status`. */
+
 /* Takes the snapshot for the next two functions. After an error, only
  * snapshot->summary may be reported, and only if it has a sentence.
  * call->config gets the contract in force. */
@@ -17,23 +19,6 @@ vouch__status_take(struct vouch_call *call, struct look *snapshot,
 struct json_object *vouch__status_document(const struct look *snapshot);
 void vouch__status_write(const struct look *snapshot, int with_proof,
 			 int on_terminal, FILE *out);
-
-/* The exit codes of a monitoring plugin. */
-enum vouch_level {
-	VOUCH_LEVEL_OK,
-	VOUCH_LEVEL_WARNING,
-	VOUCH_LEVEL_CRITICAL,
-	VOUCH_LEVEL_UNKNOWN,
-};
-
-/* Every report takes these answers from the status: whether a failover is
- * possible, and a member's cells in the table. */
-enum vouch_answer vouch__status_failover(const struct look *snapshot);
-enum vouch_level vouch__status_level(const struct look *snapshot);
-/* Returns false if the cluster manager or the records could not be read. */
-int status_is_complete(const struct look *snapshot);
-const char *status_member_state(const struct look *snapshot, uint8_t node);
-int status_member_takes_over(const struct look *snapshot, uint8_t node);
 
 /* Writes nothing, and returns VOUCH_E_STATE, if the procedure does not apply.
  */
@@ -49,7 +34,6 @@ void vouch__advice_observe(struct vouch_call *call, const char *evidence,
 			   struct vouch_summary *advice);
 
 /* These add fields to the document. */
-void status_failover_put(enum vouch_answer answer, struct json_object *json);
 void status_details_put(const struct look *snapshot, struct json_object *json);
 void status_verdicts_put(const struct look *snapshot, struct json_object *json);
 struct json_object *status_module_json(const struct look *snapshot);
@@ -71,14 +55,19 @@ void contract_write(struct json_object *json, FILE *out);
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__doctor(struct vouch_call *call, struct look *snapshot,
 	      struct doctor_findings *findings, struct vouch_error *error);
-enum doctor_outcome
-vouch__doctor_outcome(const struct doctor_findings *findings);
+uint32_t vouch__doctor_count(const struct doctor_findings *findings,
+			     enum doctor_outcome outcome);
 struct json_object *vouch__doctor_json(const struct doctor_findings *findings);
 void vouch__doctor_write(const struct look *snapshot,
 			 const struct doctor_findings *findings, int with_proof,
 			 int on_terminal, FILE *out);
 
 /* --- vouch contract ------------------------------------------------------- */
+
+/*
+ * These functions derive the state of the contract from a snapshot, by
+ * arithmetic alone.
+ */
 
 /* Returns why member i could not prove a failover now (P6-S1), or NULL. */
 const char *contract_doubt(const struct look *snapshot, uint32_t i);
@@ -106,6 +95,8 @@ vouch__contract_show(struct vouch_call *call, FILE *out, int on_terminal,
 
 /* --- vouch health and vouch metrics --------------------------------------- */
 
+/* These functions make `vouch health` and `vouch metrics`. */
+
 enum { VOUCH_LAG_ANY = -1 };
 
 struct vouch_health_query {
@@ -119,7 +110,6 @@ struct vouch_health {
 	int is_healthy;	     /* an error is never healthy */
 	unsigned int traits; /* for vouch__health_meets() */
 	struct vouch_lag lag;
-	enum vouch_answer failover; /* as root has published it */
 	/* Why the server refuses reads or is down, if that is known. */
 	char reason[VOUCH_TEXT_SIZE];
 };
@@ -139,7 +129,6 @@ int vouch__health_meets(const struct vouch_health *health,
 			const struct vouch_health_query *query);
 struct json_object *vouch__health_json(const struct vouch_health *health);
 
-/* Takes the snapshot of vouch__status_take(), and adds this node's counters. */
 VOUCH_MUST_CHECK enum vouch_error_code
 vouch__metrics_take(struct vouch_call *call, struct look *snapshot,
 		    struct vouch_error *error);

@@ -25,7 +25,9 @@
  * monitor. */
 enum { FIRST_MONITOR_S = 30, DAY_S = 86400, REFUSAL_MS = 2000 };
 
-void snapshot_time_text(uint64_t when_s, char text[VOUCH_SINCE_SIZE])
+/* "01:36", or "21 Dec 01:36" of another day, by this machine's clock and zone.
+ */
+static void time_text(uint64_t when_s, char text[VOUCH_SINCE_SIZE])
 {
 	time_t when = (time_t)when_s, now = time(NULL);
 	struct tm local;
@@ -111,7 +113,7 @@ static void resource_read(struct vouch_context *context,
 		if (snapshot->resource.nodes[i].stopped_s > stopped)
 			stopped = snapshot->resource.nodes[i].stopped_s;
 	}
-	snapshot_time_text(stopped, snapshot->scene.stopped_since);
+	time_text(stopped, snapshot->scene.stopped_since);
 }
 
 static void unfinished_describe(struct look *snapshot)
@@ -171,7 +173,7 @@ static void server_describe(struct look *snapshot)
 	if (local->state == VOUCH_RUN_STANDBY &&
 	    local->receiving != VOUCH_YES && left != 0 &&
 	    left >= local->start_generation / 1000000 + FIRST_MONITOR_S) {
-		snapshot_time_text(left, facts->gone_since);
+		time_text(left, facts->gone_since);
 		facts->gone_s = facts->now_s > left ? facts->now_s - left : 1;
 	} else if (local->state == VOUCH_RUN_STANDBY &&
 		   local->receiving != VOUCH_YES) {
@@ -181,14 +183,12 @@ static void server_describe(struct look *snapshot)
 			snapshot->config, snapshot->witness.journal_epoch);
 
 		if (noticed_ms >= local->start_generation / 1000)
-			snapshot_time_text(noticed_ms / 1000,
-					   facts->gone_since);
+			time_text(noticed_ms / 1000, facts->gone_since);
 	}
 	if (local->waiting == 0)
 		return;
 	if (strptime(local->waiting_since, "%Y-%m-%dT%H:%M:%SZ", &since))
-		snapshot_time_text((uint64_t)timegm(&since),
-				   facts->waiting_since);
+		time_text((uint64_t)timegm(&since), facts->waiting_since);
 	facts->waits = 1;
 }
 
@@ -352,36 +352,6 @@ static int blames_role(const char *error)
 	       strstr(error, "permission denied for database");
 }
 
-/* The ban of a rejoin protects an incomplete data directory, so only the rejoin
- * may lift it. A rejoin needs a primary. */
-static void rejoin_describe(struct look *snapshot, uint32_t i)
-{
-	const struct vouch_config *config = snapshot->config;
-	struct vouch_down *down = &snapshot->down[i];
-	int is_unfinished =
-		i == snapshot->here &&
-		vouch__state_is_there(config, VOUCH_FILE_REJOIN) == VOUCH_YES;
-
-	if (snapshot->probes[i].condition != VOUCH_ABSENT ||
-	    snapshot->scene.awaits_reclone[i] ||
-	    members_primary(config, snapshot->probes) == config->member_count)
-		return;
-	VOUCH_EACH (node, snapshot->resource.nodes, snapshot->resource.count)
-		if (strcmp(node->name, config->members[i].name) == 0 &&
-		    node->obstacle.kind == VOUCH_OBSTACLE_BAN &&
-		    vouch__starts_with(node->obstacle.name, VOUCH_REJOIN_BAN)) {
-			node->obstacle.kind = VOUCH_OBSTACLE_NONE;
-			is_unfinished = 1;
-		}
-	if (!is_unfinished || down->fix[0] != '\0')
-		return;
-	down->condition = VOUCH_PRESENT;
-	VOUCH_COPY(down->why, "its rejoin has not finished");
-	VOUCH_COPY(down->fix, VOUCH_REJOIN_COMMAND);
-	(void)vouch__error_set(&snapshot->silences[i], VOUCH_E_ENGINE, "%s",
-			       down->why);
-}
-
 /* The members are the first of the evidence's nodes. */
 static void members_describe(struct vouch_context *context,
 			     struct vouch_deadline deadline,
@@ -397,7 +367,6 @@ static void members_describe(struct vouch_context *context,
 	for (uint32_t i = 0; i < count; i++) {
 		const struct vouch_down *down = &snapshot->down[i];
 
-		rejoin_describe(snapshot, i);
 		silence_describe(down->condition == VOUCH_PRESENT
 					 ? down->why
 					 : snapshot->silences[i].text,
@@ -540,12 +509,10 @@ static void reports_read(struct vouch_context *context,
 					       report->collations.libc) ||
 		     vouch__text_order_differs(order->icu,
 					       report->collations.icu)))
-			facts->has_unchecked_collation[i] =
-				context->engine->text_order_users(
-					context->config, &report->collations,
-					order, deadline, &users,
-					VOUCH_IGNORED) != VOUCH_OK &&
-				users.count == 0;
+			/* After an error no database is listed as affected. */
+			(void)!context->engine->text_order_users(
+				context->config, &report->collations, order,
+				deadline, &users, VOUCH_IGNORED);
 		facts->has_other_collation[i] = users.count > 0;
 	}
 }
@@ -569,21 +536,11 @@ static const char *doubt_of(struct vouch_context *context,
 			    uint8_t i)
 {
 	const struct vouch_facts *facts = &snapshot->scene;
-	const struct vouch_node_state *state = vouch__facts_state(facts, i);
 
 	if (facts->reported[i] == VOUCH_REPORT_MISSING)
 		return "has not reported its readiness in the last 2 minutes";
 	if (facts->reports[i].doubt[0])
 		return "reports: ";
-	if (state->is_latest && state->when_s > facts->reports[i].at_s &&
-	    facts->reported[i] == VOUCH_REPORT_FRESH)
-		return "has had an error since its last readiness report";
-	if (facts->heard[i] == VOUCH_UNKNOWN &&
-	    vouch__facts_is_writable(facts, primary))
-		return "may not be streaming: the query of the primary failed";
-	if (facts->has_unchecked_collation[i])
-		return "has other collation versions, and the query for the "
-		       "affected indexes failed";
 	if (snapshot->probes[i].replay_paused == VOUCH_YES)
 		return "has paused its WAL replay";
 	if (facts->here < VOUCH_NODES_MAX &&
@@ -687,12 +644,6 @@ static void successors_find(struct vouch_context *context,
 		     vouch__facts_obstacle(facts, primary)->kind ==
 			     VOUCH_OBSTACLE_NODE_MAINTENANCE))
 			facts->has_hidden_server = 1;
-	if (snapshot->evidence.rows.condition != VOUCH_PRESENT &&
-	    snapshot->probes[snapshot->here].condition == VOUCH_PRESENT &&
-	    snapshot->unread.code != VOUCH_OK)
-		VOUCH_PRINT(facts->doubt,
-			    "vouch could not read its records on %s: %.250s.",
-			    snapshot->config->node, snapshot->unread.text);
 	vouch__successors_find(facts, primary, &snapshot->asked,
 			       &snapshot->answer);
 	VOUCH_EACH (one, facts->successors, VOUCH_NODES_MAX)

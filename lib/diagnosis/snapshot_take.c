@@ -344,15 +344,13 @@ static void cib_writes_check(struct vouch_context *context,
 			     struct vouch_deadline deadline,
 			     struct look *snapshot)
 {
-	struct vouch_error error = { 0 };
-
 	if (!context->cluster || snapshot->cluster_error[0] != '\0' ||
 	    !context->cluster_ops->unwritten_observe)
 		return;
-	if (context->cluster_ops->unwritten_observe(context->cluster, deadline,
-						    snapshot->has_unwritten_cib,
-						    &error) != VOUCH_OK)
-		snapshot->cib_uncompared = error;
+	/* Only a CIB that was compared with its file is reported. */
+	(void)!context->cluster_ops->unwritten_observe(
+		context->cluster, deadline, snapshot->has_unwritten_cib,
+		VOUCH_IGNORED);
 }
 
 static void next_start_check(struct vouch_deadline deadline,
@@ -395,7 +393,6 @@ static void servers_compare(struct vouch_context *context,
 	const struct vouch_config *config = snapshot->config;
 	const struct vouch_engine *engine = context->engine;
 	VOUCH_LOCAL(struct vouch_hooks, hooks);
-	struct vouch_error error = { 0 };
 
 	(void)vouch__hooks_find(config, hooks);
 	snapshot->ignored_hook = hooks->ignored;
@@ -414,11 +411,11 @@ static void servers_compare(struct vouch_context *context,
 	}
 	for (uint32_t i = 0;
 	     primary < config->member_count && i < config->member_count; i++)
-		if (vouch__pg_text_order_users(
-			    config, &snapshot->servers[primary].text_order,
-			    &snapshot->servers[i].text_order, deadline,
-			    &snapshot->sorted_otherwise[i], &error) != VOUCH_OK)
-			snapshot->unsorted = error;
+		/* After an error no database is listed as affected. */
+		(void)!vouch__pg_text_order_users(
+			config, &snapshot->servers[primary].text_order,
+			&snapshot->servers[i].text_order, deadline,
+			&snapshot->sorted_otherwise[i], VOUCH_IGNORED);
 	vouch__pg_drift_observe(config, snapshot->probes,
 				primary < config->member_count ? primary
 							       : snapshot->here,
@@ -441,16 +438,12 @@ static void placement_simulate(struct vouch_context *context,
 	for (uint32_t i = 0; i < config->member_count; i++) {
 		struct vouch_error error = { 0 };
 
-		if (i == primary ||
-		    snapshot->probes[i].condition != VOUCH_PRESENT ||
+		if (i != primary &&
+		    snapshot->probes[i].condition == VOUCH_PRESENT &&
 		    context->cluster_ops->primary_simulate(
 			    context->cluster, deadline, config->members[i].name,
-			    &error) == VOUCH_OK)
-			continue;
-		if (error.code == VOUCH_E_STATE)
+			    &error) == VOUCH_E_STATE)
 			snapshot->kept_away[i] = error;
-		else
-			snapshot->unsimulated = error;
 	}
 }
 

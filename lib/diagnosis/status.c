@@ -5,11 +5,9 @@
  */
 #include "diagnosis/reports.h"
 
-#include "authority/primary_report.h"
 #include "call/call.h"
 #include "common/json.h"
 #include "common/privilege.h"
-#include "common/shape.h"
 #include "diagnosis/sites/site_view.h"
 #include "evidence/evidence_json.h"
 #include "summary/phrases.h"
@@ -143,11 +141,8 @@ static const char *silent_state(const struct vouch_facts *facts, uint8_t node)
 							  : "not responding";
 }
 
-const char *status_member_state(const struct look *snapshot, uint8_t node)
+static const char *state_of(const struct vouch_facts *facts, uint8_t node)
 {
-	const struct vouch_facts *facts = &snapshot->scene;
-	const struct site_view *view = snapshot->sites;
-
 	if (vouch__facts_is_writable(facts, node) && facts->has_no_xids)
 		return "out of transaction IDs";
 	if (vouch__facts_is_writable(facts, node))
@@ -157,9 +152,6 @@ const char *status_member_state(const struct look *snapshot, uint8_t node)
 		return silent_state(facts, node);
 	if (facts->parted[node])
 		return "diverged";
-	if (view && site_follows(view))
-		return view->answers[node].notice.streams ? "streaming"
-							  : "not streaming";
 	if (!is_primary_seen(facts))
 		return "waiting for a primary";
 	if (facts->heard[node] == VOUCH_NO)
@@ -212,74 +204,15 @@ static const char *next_of(const struct vouch_facts *facts, uint8_t node)
 	return vouch__facts_can_take_over(facts, node) ? "yes" : "no";
 }
 
-int status_member_takes_over(const struct look *snapshot, uint8_t node)
-{
-	return strcmp(next_of(&snapshot->scene, node), "yes") == 0;
-}
-
-int status_is_complete(const struct look *snapshot)
-{
-	return snapshot->is_evidence_known && !snapshot->cluster_error[0];
-}
-
-enum vouch_answer vouch__status_failover(const struct look *snapshot)
-{
-	int is_unknown = snapshot->scene.has_hidden_server;
-
-	if (!status_is_complete(snapshot))
-		return VOUCH_UNKNOWN;
-	for (uint8_t i = 0; i < snapshot->evidence.node_count; i++) {
-		if (status_member_takes_over(snapshot, i))
-			return VOUCH_YES;
-		is_unknown |= strcmp(next_of(&snapshot->scene, i), "?") == 0;
-	}
-	return is_unknown ? VOUCH_UNKNOWN : VOUCH_NO;
-}
-
-void status_failover_put(enum vouch_answer answer, struct json_object *json)
-{
-	field_text(json, "failover_possible",
-		   vouch__name_of(&vouch__names_answer, answer));
-}
-
-enum vouch_level vouch__status_level(const struct look *snapshot)
-{
-	const struct vouch_facts *facts = &snapshot->scene;
-	const struct vouch_summary *summary = &snapshot->summary;
-	const struct site_view *view = snapshot->sites;
-	const int is_elsewhere =
-		view && site_other_primary(view) < view->both.member_count;
-	struct vouch_holding holding;
-	struct vouch_node_set nodes;
-
-	vouch__facts_writable(facts, &nodes);
-	if (nodes.count + (uint32_t)is_elsewhere != 1 || facts->waits ||
-	    facts->block || facts->has_no_xids ||
-	    strcmp(summary->situation, "commits-hang") == 0)
-		return VOUCH_LEVEL_CRITICAL;
-	if (!status_is_complete(snapshot))
-		return VOUCH_LEVEL_UNKNOWN;
-	vouch__holding_tell(snapshot->config, snapshot->grants,
-			    snapshot->grant_count, snapshot->probes, &holding);
-	if (!is_elsewhere && holding.holder[0] == '\0')
-		return VOUCH_LEVEL_CRITICAL;
-	if (summary->also_count > 0 ||
-	    (!is_elsewhere && finding_next(snapshot, IN_TROUBLES, 0, &nodes)))
-		return VOUCH_LEVEL_WARNING;
-	return vouch__is_one_of(summary->situation,
-				VOUCH_LIST("well", "site-follows"))
-		       ? VOUCH_LEVEL_OK
-		       : VOUCH_LEVEL_WARNING;
-}
-
 static enum vouch_tone tone_of(const struct vouch_facts *facts, uint8_t node)
 {
 	const char *next = next_of(facts, node);
 
+	if (vouch__facts_is_writable(facts, node) && facts->has_no_xids)
+		return VOUCH_TONE_BAD;
 	if (vouch__facts_is_writable(facts, node))
-		return facts->has_no_xids || facts->waits || facts->block
-			       ? VOUCH_TONE_BAD
-			       : VOUCH_TONE_GOOD;
+		return facts->waits || facts->block ? VOUCH_TONE_BAD
+						    : VOUCH_TONE_GOOD;
 	if (!vouch__facts_is_standby(facts, node) || strcmp(next, "no") == 0)
 		return VOUCH_TONE_BAD;
 	return strcmp(next, "yes") == 0 ? VOUCH_TONE_GOOD : VOUCH_TONE_PLAIN;
@@ -302,9 +235,8 @@ static void members_table(const struct look *snapshot,
 			    facts->relayed_by[i]);
 		VOUCH_TABLE_ROW(table, tone_of(facts, i),
 				vouch__facts_name(facts, i), role_of(facts, i),
-				facts->relayed_by[i][0]
-					? cascading
-					: status_member_state(snapshot, i),
+				facts->relayed_by[i][0] ? cascading
+							: state_of(facts, i),
 				behind, next_of(facts, i));
 	}
 }
@@ -332,7 +264,6 @@ static struct json_object *document_make(const struct look *snapshot,
 	field_text(json, "database", snapshot->config->name);
 	field_text(json, "node", snapshot->config->node);
 	field_text(json, "looked_at", snapshot->when);
-	status_failover_put(vouch__status_failover(snapshot), json);
 	if (snapshot->offer.count > 0)
 		field_json(json, "loss",
 			   vouch__shape_json(&vouch__loss_shape,

@@ -11,7 +11,6 @@
 #include "engines/postgresql/admin/reload.h"
 #include "engines/postgresql/archive/archive.h"
 #include "engines/postgresql/checks/checks.h"
-#include "engines/postgresql/checks/drift.h"
 #include "engines/postgresql/files/draft.h"
 #include "engines/postgresql/files/ownership.h"
 #include "engines/postgresql/health/health.h"
@@ -45,8 +44,6 @@ struct vouch_engine_admin {
 	/* Both collect the facts for advice about the next primary. */
 	__typeof__(vouch__pg_machine_observe) *machine_observe;
 	__typeof__(vouch__pg_server_observe) *server_observe;
-	/* Finds the errors in each member's configuration files. */
-	__typeof__(vouch__pg_drift_observe) *drift_observe;
 	__typeof__(vouch__pg_failover_slots_missing) *failover_slots_missing;
 	/* Creates what member_reload needs. Returns true if it was missing. */
 	__typeof__(vouch__pg_reload_prepare) *reload_prepare;

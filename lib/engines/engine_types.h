@@ -38,9 +38,6 @@ struct vouch_local {
 	enum vouch_run_state state;
 	/* The standby rejects queries, so these facts come from its files. */
 	int awaits_hot_standby;
-	/* These come with an error. The server runs, but no retry would let the
-	 * agent in: its login is rejected, or the socket is gone. */
-	int rejects_agent, lacks_socket;
 	uint64_t system_id;
 	uint32_t timeline;
 	uint64_t position; /* the flushed or received WAL position, perhaps

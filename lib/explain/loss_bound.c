@@ -2,7 +2,6 @@
 #include "explain/loss_bound.h"
 
 #include "kernel/rules.h"
-#include "kernel/scratch.h"
 
 enum {
 	/* NTP slews each of two clocks by 1 part in 2000 at most. */
@@ -250,7 +249,7 @@ static int64_t later(int64_t a, int64_t b)
 
 /* --- from when on the primary wrote no more --- */
 
-/* A record may have the time of another node, whose clock may be behind. */
+/* A fencer may have the time from another node, whose clock may be behind. */
 static int64_t latest_of(const struct vouch_loss_times *times, int64_t at_ms,
 			 uint8_t fenced)
 {
@@ -270,28 +269,18 @@ static int64_t latest_of(const struct vouch_loss_times *times, int64_t at_ms,
 	return at_ms + behind;
 }
 
-static int is_found(const struct vouch_verdict *verdict, uint16_t reason,
-		    uint8_t node)
-{
-	VOUCH_EACH (finding, verdict->findings, verdict->finding_count)
-		if (finding->reason == reason && finding->node == node)
-			return 1;
-	return 0;
-}
-
-/* The newest fencing counts, since an old one can look new. An operator's
- * confirmation to Pacemaker is in the same history. 0: none counts. */
+/* The newest fencing counts, since an old one can look new. 0: none does. */
 static int64_t fenced_at(const struct vouch_evidence *evidence,
 			 const struct vouch_verdict *verdict,
 			 const struct vouch_loss_times *times, uint8_t node)
 {
+	int fenced = findings_with(verdict, VOUCH_R_FENCED) +
+		     findings_with(verdict, VOUCH_R_FENCED_BACK) +
+		     findings_with(verdict, VOUCH_R_FENCED_WATCHDOG) +
+		     findings_with(verdict, VOUCH_R_FENCED_PRESENT);
 	int64_t newest = 0;
 
-	if (!is_found(verdict, VOUCH_R_FENCED, node) &&
-	    !is_found(verdict, VOUCH_R_FENCED_BACK, node) &&
-	    !is_found(verdict, VOUCH_R_FENCED_WATCHDOG, node) &&
-	    !is_found(verdict, VOUCH_R_FENCED_PRESENT, node) &&
-	    !is_found(verdict, VOUCH_R_ASSERTED_CONFIRMED, node))
+	if (fenced == 0 || findings_with(verdict, VOUCH_R_EXCLUDED) != 1)
 		return 0;
 	VOUCH_EACH (entry, evidence->fencing.entries, evidence->fencing.count) {
 		uint64_t part = entry->completed_ns != 0
@@ -309,57 +298,31 @@ static int64_t fenced_at(const struct vouch_evidence *evidence,
 	return newest != 0 ? latest_of(times, newest, node) : 0;
 }
 
-/* An override expires when the node returns (P6-A1a). It has the time of any
- * member that is present, so all their clocks must be known. 0: none counts. */
-static int64_t declared_at(const struct vouch_evidence *evidence,
-			   const struct vouch_verdict *verdict,
-			   const struct vouch_loss_times *times, uint8_t node)
-{
-	if (!is_found(verdict, VOUCH_R_ASSERTED, node) ||
-	    times->declared_ms[node] == 0)
-		return 0;
-	for (uint8_t i = 0; i < times->member_count; i++)
-		if (i != times->here && times->seen.clocks[i].shown_ms == 0 &&
-		    !vouch__is_elsewhere(evidence, i))
-			return 0;
-	return latest_of(times, (int64_t)times->declared_ms[node], node);
-}
-
-/* A proof is void if the primary was seen to accept writes after it. */
-static int64_t sooner(const struct vouch_loss_times *times, int64_t known,
-		      int64_t proof)
-{
-	return proof > (int64_t)times->seen.last.at_ms && proof < known ? proof
-									: known;
-}
-
-/* Exclusion holds now. Is it known to have held earlier, for every node that
- * may have been the primary? */
+/* Exclusion holds now. Is it known to have held earlier? */
 static int64_t ended_at(const struct vouch_evidence *evidence,
 			const struct vouch_verdict *verdict,
 			const struct vouch_loss_times *times)
 {
 	const struct vouch_grant *last = last_grant(evidence);
-	const int64_t now = (int64_t)times->now_ms;
-	int64_t all = 0;
+	const struct vouch_sightings *seen = &times->seen;
+	const int64_t proofs[] = {
+		fenced_at(evidence, verdict, times, last->holder),
+		is_of(&seen->ended, last, copy_of(evidence)->timeline)
+			? (int64_t)seen->ended.at_ms
+			: 0,
+	};
+	int64_t earliest = (int64_t)times->now_ms;
 
 	/* A server that ran without its agent may have been restarted. */
 	if (!is_excluded(verdict) ||
 	    vouch__grant_of(evidence, last->epoch).outcome ==
 		    VOUCH_GRANT_DISOWNED)
-		return now;
-	for (uint8_t i = 0; i < evidence->node_count; i++) {
-		const int64_t fenced = fenced_at(evidence, verdict, times, i);
-		const int64_t down = declared_at(evidence, verdict, times, i);
-
-		if (is_found(verdict, VOUCH_R_EXCLUDED, i))
-			all = later(all, sooner(times, sooner(times, now, down),
-						fenced));
+		return earliest;
+	VOUCH_EACH (proof, proofs, 2) {
+		if (*proof > (int64_t)seen->last.at_ms && *proof < earliest)
+			earliest = *proof;
 	}
-	all = sooner(times, now, all);
-	return is_of(&times->seen.ended, last, copy_of(evidence)->timeline)
-		       ? sooner(times, all, (int64_t)times->seen.ended.at_ms)
-		       : all;
+	return earliest;
 }
 
 int vouch__loss_end_note(const struct vouch_evidence *evidence,
@@ -368,7 +331,7 @@ int vouch__loss_end_note(const struct vouch_evidence *evidence,
 {
 	const struct vouch_grant *last;
 
-	/* An operator override can be revoked, so it has its own time. */
+	/* An operator override can be revoked (P6-A1a). */
 	if (!is_excluded(verdict) ||
 	    findings_with(verdict, VOUCH_R_ASSERTED) > 0 ||
 	    findings_with(verdict, VOUCH_R_ASSERTED_CONFIRMED) > 0)

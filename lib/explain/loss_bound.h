@@ -22,10 +22,6 @@ struct vouch_loss_times {
 	 * the primary that wrote it; 0: its server does not report it. */
 	uint64_t committed_ms;
 	struct vouch_sightings seen;
-	uint32_t member_count; /* the members are the first of the nodes */
-	/* By member: the valid operator override was recorded before this time,
-	 * by the clock of some member; 0: there is no such record. */
-	uint64_t declared_ms[VOUCH_NODES_MAX];
 };
 
 /* Fills in the case of the evidence's candidate, without a bound. Returns 0 and

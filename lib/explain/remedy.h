@@ -78,9 +78,6 @@ struct vouch_remedies {
 	uint8_t complete;
 };
 
-/* Returns true if that change means something for this evidence. */
-int vouch__change_applies(const struct vouch_evidence *evidence,
-			  const struct vouch_change *change);
 /* The changes that mean something for this evidence, at most
  * VOUCH_CHANGES_MAX. The evidence must have been found good in form. */
 uint32_t vouch__changes_list(const struct vouch_evidence *evidence,

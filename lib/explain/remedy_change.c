@@ -193,30 +193,24 @@ static int node_change_applies(const struct vouch_evidence *evidence,
 	}
 }
 
-int vouch__change_applies(const struct vouch_evidence *evidence,
-			  const struct vouch_change *change)
-{
-	return change->node == VOUCH_NO_NODE
-		       ? cluster_change_applies(evidence, change->kind)
-		       : node_change_applies(evidence, change->kind,
-					     change->node);
-}
-
 uint32_t vouch__changes_list(const struct vouch_evidence *evidence,
 			     struct vouch_change *changes)
 {
 	uint32_t count = 0;
 
-	for (int kind = 0; kind <= VOUCH_CHANGE_PROMOTE; kind++)
-		for (int i = -1; i < (int)evidence->node_count &&
-				 count < VOUCH_CHANGES_MAX;
-		     i++) {
-			changes[count] = (struct vouch_change){
-				kind, i < 0 ? VOUCH_NO_NODE : (uint8_t)i
-			};
-			count += vouch__change_applies(evidence,
-						       &changes[count]) != 0;
+	for (uint32_t kind = 0; kind <= VOUCH_CHANGE_PROMOTE; kind++) {
+		enum vouch_change_kind k = (enum vouch_change_kind)kind;
+
+		if (count < VOUCH_CHANGES_MAX &&
+		    cluster_change_applies(evidence, k))
+			changes[count++] =
+				(struct vouch_change){ k, VOUCH_NO_NODE };
+		for (uint8_t i = 0; i < evidence->node_count; i++) {
+			if (count < VOUCH_CHANGES_MAX &&
+			    node_change_applies(evidence, k, i))
+				changes[count++] = (struct vouch_change){ k, i };
 		}
+	}
 	return count;
 }
 

@@ -3,8 +3,6 @@
  * This file records the times that bound a data loss (explain/loss_bound.h).
  * Neither a monitor nor a promotion waits for it.
  */
-#include <time.h>
-
 #include "kernel/decide.h"
 #include "standby/standby.h"
 
@@ -117,25 +115,6 @@ void vouch__primary_end_note(struct vouch_context *context,
 		keep(context, &seen);
 }
 
-/* The context has the overrides that the evidence rests on. Their times are cut
- * to whole seconds. */
-static void declarations_read(const struct vouch_context *context,
-			      struct vouch_loss_times *times)
-{
-	const struct vouch_config *config = context->config;
-
-	VOUCH_EACH (override, context->words.words, context->words.count) {
-		const struct vouch_member *member =
-			vouch__config_member(config, override->node);
-		struct tm at = { 0 };
-
-		if (member && override->kind == VOUCH_WORD_ASSERT_DOWN &&
-		    strptime(override->said_at, "%Y-%m-%dT%H:%M:%SZ", &at))
-			times->declared_ms[member - config->members] =
-				((uint64_t)timegm(&at) + 1) * 1000;
-	}
-}
-
 void vouch__loss_measure(struct vouch_context *context,
 			 const struct vouch_evidence *evidence,
 			 const struct vouch_verdict *verdict,
@@ -146,10 +125,8 @@ void vouch__loss_measure(struct vouch_context *context,
 		.here = own_place(config),
 		.now_ms = (uint64_t)vouch__clock_ms(),
 		.origin_ms = vouch__clock_origin_ms(),
-		.member_count = config->member_count,
 	};
 
-	declarations_read(context, &times);
 	times.committed_ms =
 		times_ask(context, vouch__config_member(config, loss->node))
 			.committed_ms;

@@ -24,8 +24,6 @@ static VOUCH_TABLE(shape, vouch_readiness,
 	FIELD(missing.place, "missing", NAME),
 	FIELD(missing.may_return, "may_return", FLAG),
 	FIELD(takes_password, "takes_password", FLAG),
-	FIELD(lacks_socket, "lacks_socket", FLAG),
-	FIELD(rejection, "rejection", NAME),
 );
 
 /* The query for the collation versions also tests the login. */
@@ -35,19 +33,14 @@ static void logins_check(struct vouch_context *context,
 {
 	const struct vouch_config *config = context->config;
 	struct vouch_error why = { 0 };
-	struct vouch_local local = { 0 };
+	struct vouch_local local;
 
 	/* Unlike a member's login, the agent's needs a free connection. */
 	if (context->engine->local_observe(
 		    config,
 		    vouch__deadline_within(deadline, config->probe_timeout_ms),
 		    &local, &why) != VOUCH_OK)
-		(void)snprintf(local.rejects_agent || local.lacks_socket
-				       ? report->obstacle
-				       : report->doubt,
-			       VOUCH_TEXT_SIZE, "%.200s",
-			       vouch__error_quote(&why));
-	report->lacks_socket = local.lacks_socket;
+		VOUCH_PRINT(report->doubt, "%.200s", why.text);
 	VOUCH_EACH (member, config->members, config->member_count) {
 		const struct vouch_deadline end = vouch__deadline_within(
 			deadline, config->probe_timeout_ms);
@@ -59,12 +52,9 @@ static void logins_check(struct vouch_context *context,
 			    strcmp(member->name, config->node) == 0
 				    ? &report->collations
 				    : &other,
-			    &why) == VOUCH_OK)
+			    VOUCH_IGNORED) == VOUCH_OK)
 			continue;
 		refusal = context->engine->refusal_observe(config, member, end);
-		if (refusal == VOUCH_REFUSAL_ENTRY && !report->rejected_by[0])
-			VOUCH_PRINT(report->rejection, "%.200s",
-				    vouch__error_quote(&why));
 		if (refusal != VOUCH_REFUSAL_STARTING)
 			vouch__append(refusal == VOUCH_REFUSAL_ENTRY
 					      ? report->rejected_by
@@ -145,10 +135,8 @@ enum vouch_error_code vouch__readiness_publish(struct vouch_context *context,
 	logins_check(context,
 		     vouch__deadline_in(vouch__deadline_left_ms(deadline) / 2),
 		     &report);
-	if (node_check(context->config, &report, &why) != VOUCH_OK) {
+	if (node_check(context->config, &report, &why) != VOUCH_OK)
 		VOUCH_PRINT(report.obstacle, "%.200s", why.text);
-		report.lacks_socket = 0;
-	}
 	VOUCH_TRY(
 		vouch__shape_write(&shape, &report, text, sizeof(text), error));
 	return VOUCH_MANAGER(context, report_set, deadline, VOUCH_READINESS,

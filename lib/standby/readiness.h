@@ -14,8 +14,7 @@ enum { VOUCH_READINESS_FRESH_S = 120 };
 
 struct vouch_readiness {
 	uint64_t at_s; /* by that node's clock; 0: there is no report */
-	char obstacle[VOUCH_TEXT_SIZE]; /* of a parameter, write or login */
-	int lacks_socket;		/* a restart ends that obstacle */
+	char obstacle[VOUCH_TEXT_SIZE]; /* of a parameter or a write */
 	int uses_reserve;		/* see storage/reserve.h */
 	/* The error of a local connection or of a damaged contract record. A
 	 * failover may succeed in spite of it. */
@@ -23,7 +22,6 @@ struct vouch_readiness {
 	/* The members that rejected this node's login, and those that did not
 	 * respond at all. Spaces separate the names. */
 	char rejected_by[VOUCH_TEXT_SIZE], unreached[VOUCH_TEXT_SIZE];
-	char rejection[VOUCH_TEXT_SIZE]; /* the first of those errors */
 	struct vouch_text_order collations;
 	int accepts_collations; /* text_order=accept */
 	struct vouch_missing missing;

@@ -262,9 +262,6 @@
 	X(QUEUE, "/run/vouch/NAME/*", 0, "the agent", "the background worker", \
 	  "the jobs that were requested from the worker",                      \
 	  "when the job is complete, or at a reboot")                          \
-	X(STATUS, "/run/vouch-NAME.status", 0, "vouch metrics --publish",      \
-	  "vouch status, metrics and health",                                  \
-	  "root's latest status, for the system user", "at a reboot")          \
 	X(ALERTS, "/var/lib/vouch-alerts/NAME/*", 0, "vouch-alert",            \
 	  "the monitor", "Pacemaker's alerts about fencing and membership",    \
 	  "when the alert is in the journal")

@@ -13,27 +13,21 @@
 
 /*
  * Why a node was not promoted, and what to do about it, for people: one row for
- * each reason that the kernel has for a veto. The advice comes from the search
- * of advice.h.
+ * each reason that the kernel has for a veto. What to do is taken from the
+ * smallest changes after which the kernel itself permits (explain/remedy.h),
+ * never from the row alone.
  */
 
 /* Pacemaker shows the first 128 bytes of a reason, the end included. */
 enum { VOUCH_REASON_SIZE = 128 };
 
 /* Adds a sentence with the cause, one with the advice, and the command.
- * The evidence must have been found good in form. Without remedies, it adds
- * only the cause. */
-void vouch__refused_summarize(const struct vouch_evidence *evidence,
-			      const struct vouch_verdict *verdict,
-			      const struct vouch_remedies *remedies,
-			      struct vouch_summary *summary);
-/* The same for plans that were found already. If the first move is about an
- * obstacle, the caller describes that move. */
-void vouch__plans_describe(const struct vouch_situation *situation,
-			   const struct vouch_verdict *verdict,
-			   const struct vouch_remedies *remedies,
-			   const struct vouch_plans *plans,
-			   struct vouch_summary *summary);
+ * The evidence must have been found good in form; remedies may be NULL. Returns
+ * one bit for each node whose server might help if it responded. */
+uint64_t vouch__refused_summarize(const struct vouch_evidence *evidence,
+				  const struct vouch_verdict *verdict,
+				  const struct vouch_remedies *remedies,
+				  struct vouch_summary *summary);
 /* The same for `crm_mon`: whole sentences, the cause and the action first. */
 void vouch__refused_reason(const struct vouch_evidence *evidence,
 			   const struct vouch_verdict *verdict,

@@ -187,7 +187,8 @@ void vouch__loss_signed_tell(const struct vouch_loss *loss,
 	vouch__summary_say(summary, "loss: reason", "Reason: %s", loss->reason);
 	vouch__summary_also(summary, "loss: lost",
 			    "this was not a failover. Acknowledged commits "
-			    "of %s that %s did not have were given up.",
+			    "of %s that %s did not have were given up "
+			    "(P6-S1).",
 			    loss->lost, loss->node);
 }
 

@@ -68,10 +68,8 @@ vouch__obstacle_describe(const struct vouch_obstacle *obstacle,
 		     name);
 		break;
 	case VOUCH_OBSTACLE_FAILURES:
-		SAY("the fail count on %s has reached "
-		    "migration-threshold%s%s%s",
-		    node, name[0] ? " (exit reason: " : "", name,
-		    name[0] ? ")" : "");
+		SAY("the fail count on %s has reached migration-threshold",
+		    node);
 		TYPE("crm_resource --cleanup --resource %s --node %s", place,
 		     node);
 		break;

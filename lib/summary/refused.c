@@ -175,8 +175,7 @@ static int is_reported_too(const struct vouch_refused *refused,
 
 	return finding->outcome == VOUCH_UNPROVEN &&
 	       !is_of_the_moment(finding) && !again &&
-	       (writes || (!refused->easiest &&
-			   refused->plans->best.risk == VOUCH_RISK_NO_PLAN));
+	       (writes || !refused->easiest);
 }
 
 /* Adds the findings that do not follow from those already reported. */
@@ -242,6 +241,7 @@ static void veto_describe(struct vouch_refused *refused)
 		vouch__summary_type(refused->summary, "", "vouch status");
 		return;
 	}
+	vouch__refused_choose(refused);
 	refused->lead = lead_find(refused);
 	if (!refused->lead)
 		return;
@@ -251,66 +251,50 @@ static void veto_describe(struct vouch_refused *refused)
 	vouch__summary_say(refused->summary,
 			   vouch__refused_finding(refused->lead, from), "%s",
 			   text);
-	if (!refused->plans)
-		return;
 	vouch__refused_advise(refused);
 	others_describe(refused);
 }
 
-/* The result has no plans, and so gives no advice. */
-static struct vouch_refused refused_of(const struct vouch_evidence *evidence,
-				       const struct vouch_verdict *verdict,
-				       const struct vouch_remedies *remedies,
-				       struct vouch_summary *summary)
+static uint64_t servers_needed(const struct vouch_refused *refused)
 {
-	return (struct vouch_refused){ .evidence = evidence,
-				       .verdict = verdict,
-				       .easiest = remedies && remedies->count
-							  ? remedies->sets
-							  : NULL,
-				       .summary = summary };
+	const struct vouch_evidence *evidence = refused->evidence;
+	const struct vouch_remedy *set = refused->easiest;
+	const char *restarted = refused->summary->offer.command.node;
+	uint64_t nodes = 0;
+
+	_Static_assert(VOUCH_NODES_MAX <= 64, "each node has a bit");
+	if (!refused->lead ||
+	    (set && (vouch__refused_is_wait(set) ||
+		     set->changes[0].kind == VOUCH_CHANGE_PROMOTE)))
+		return 0;
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		/* Every server is heard before a loss is accepted. */
+		int is_needed = refused->summary->offer.count > 0 ||
+				(refused->last_returns && i == refused->last) ||
+				(!set && i == refused->lead->node);
+
+		for (uint32_t j = 0; set && j < set->count; j++)
+			is_needed |= set->changes[j].node == i;
+		if (is_needed && evidence->nodes[i].online == VOUCH_YES &&
+		    (evidence->nodes[i].probe.condition == VOUCH_ABSENT ||
+		     strcmp(restarted, evidence->nodes[i].name) == 0))
+			nodes |= UINT64_C(1) << i;
+	}
+	return nodes;
 }
 
-static void search_and_describe(struct vouch_refused refused,
-				struct vouch_refused *result)
+uint64_t vouch__refused_summarize(const struct vouch_evidence *evidence,
+				  const struct vouch_verdict *verdict,
+				  const struct vouch_remedies *remedies,
+				  struct vouch_summary *summary)
 {
-	VOUCH_LOCAL(struct vouch_plans, plans);
-	const struct vouch_situation situation = { .evidence =
-							   refused.evidence };
+	struct vouch_refused refused = { .evidence = evidence,
+					 .verdict = verdict,
+					 .remedies = remedies,
+					 .summary = summary };
 
-	vouch__plans_find(&situation, plans);
-	refused.plans = plans;
 	veto_describe(&refused);
-	result->lead = refused.lead;
-	VOUCH_COPY(result->brief, refused.brief);
-}
-
-void vouch__refused_summarize(const struct vouch_evidence *evidence,
-			      const struct vouch_verdict *verdict,
-			      const struct vouch_remedies *remedies,
-			      struct vouch_summary *summary)
-{
-	struct vouch_refused refused =
-		refused_of(evidence, verdict, remedies, summary);
-
-	if (remedies)
-		search_and_describe(refused, &refused);
-	else
-		veto_describe(&refused);
-}
-
-void vouch__plans_describe(const struct vouch_situation *situation,
-			   const struct vouch_verdict *verdict,
-			   const struct vouch_remedies *remedies,
-			   const struct vouch_plans *plans,
-			   struct vouch_summary *summary)
-{
-	struct vouch_refused refused =
-		refused_of(situation->evidence, verdict, remedies, summary);
-
-	refused.situation = situation;
-	refused.plans = plans;
-	veto_describe(&refused);
+	return servers_needed(&refused);
 }
 
 /* Names may be long: "another node" stands for one then. */
@@ -335,12 +319,14 @@ void vouch__refused_reason(const struct vouch_evidence *evidence,
 			   char text[VOUCH_REASON_SIZE])
 {
 	struct vouch_summary summary = { .count = 0 };
-	struct vouch_refused refused =
-		refused_of(evidence, verdict, remedies, &summary);
+	struct vouch_refused refused = { .evidence = evidence,
+					 .verdict = verdict,
+					 .remedies = remedies,
+					 .summary = &summary };
 	char cause[2 * VOUCH_SENTENCE_SIZE];
 	int length = VOUCH_REASON_SIZE;
 
-	search_and_describe(refused, &refused);
+	veto_describe(&refused);
 	if (other_site(evidence)) {
 		(void)snprintf(text, VOUCH_REASON_SIZE,
 			       "not promoted: " OTHER_SITE
@@ -378,8 +364,10 @@ void vouch__refused_cause(const struct vouch_evidence *evidence,
 			  size_t size, char from[VOUCH_FROM_SIZE])
 {
 	struct vouch_summary summary = { .count = 0 };
-	struct vouch_refused refused =
-		refused_of(evidence, verdict, remedies, &summary);
+	struct vouch_refused refused = { .evidence = evidence,
+					 .verdict = verdict,
+					 .remedies = remedies,
+					 .summary = &summary };
 
 	text[0] = '\0';
 	from[0] = '\0';

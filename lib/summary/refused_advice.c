@@ -1,481 +1,353 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/*
- * This file describes the plans for a vetoed promotion: the first move, what to
- * do if its node cannot come back, and the data loss that is the last resort.
- */
+/* What to do after a refused promotion: nothing, wait, bring the last primary
+ * back, or the steps of refused_steps.c. */
 #include <ctype.h>
 
-#include "explain/phrase.h"
+#include "explain/loss_bound.h"
 #include "kernel/decide.h"
 #include "kernel/rules.h"
 #include "summary/loss_text.h"
 #include "summary/refused_part.h"
 
-#define FROM "the search over the commands"
-#define SAY(...) vouch__summary_say(refused->summary, FROM, __VA_ARGS__)
-#define TYPE(...) vouch__summary_type(refused->summary, __VA_ARGS__)
-#define NAME(node) vouch__refused_name(refused, node)
+/* Until this change is made, no data loss can be accepted either. */
+static const struct vouch_change accept_collation = { VOUCH_CHANGE_TEXT_ORDER,
+						      VOUCH_NO_NODE };
 
-/* Half of the text would be worse than nothing. */
 static void brief_set(struct vouch_refused *refused, const char *what,
-		      const char *name, const char *rest)
+		      const char *node, const char *rest)
 {
-	if (refused->brief[0] == '\0' &&
-	    !VOUCH_FITS(refused->brief, "%s%s%s", what, name, rest))
-		refused->brief[0] = '\0';
+	VOUCH_PRINT(refused->brief, "%s%s%s", what, node, rest);
 }
 
-static int is_advised(const struct vouch_refused *refused,
+static int is_advised(const struct vouch_finding *finding,
 		      enum vouch_advice advice)
 {
-	return vouch__refused_row(refused->lead->reason)->advice == advice;
+	return vouch__refused_row(finding->reason)->advice == advice;
 }
 
-static int lacks_witness(const struct vouch_refused *refused)
+static int is_cut_off(const struct vouch_refused *refused)
 {
-	return refused->lead->rule == VOUCH_RULE_WITNESSED ||
-	       refused->lead->rule == VOUCH_RULE_SUSPENDED;
+	const struct vouch_node *of =
+		&refused->evidence->nodes[refused->lead->node];
+
+	return vouch__managed(refused->evidence) && of->online != VOUCH_YES;
 }
 
-static int is_online(const struct vouch_refused *refused, uint8_t node)
+/* A writable node is the primary, and no advice may stop it by accident. */
+static void writes_already(struct vouch_refused *refused)
+{
+	const char *name = vouch__refused_name(refused, refused->lead->node);
+	const char *asked = vouch__refused_asked(refused);
+
+	if (refused->lead->node == refused->last && is_cut_off(refused)) {
+		vouch__summary_say(refused->summary, "rule 300 WRITABLE",
+				   "Pacemaker cannot reach %s. Repair its "
+				   "network, and start its cluster services.",
+				   name);
+		brief_set(refused, "Check ", name, "");
+	} else if (refused->lead->node != refused->last) {
+		vouch__summary_say(refused->summary, "rule 300 WRITABLE",
+				   "The last promotion of this server was not "
+				   "made by vouch. On %s, run:",
+				   name);
+		vouch__summary_type(refused->summary, name, "vouch doctor");
+		brief_set(refused, "Check ", name, "");
+	} else if (vouch__managed(refused->evidence)) {
+		vouch__summary_say(
+			refused->summary, "rule 300 WRITABLE",
+			"To make %s the primary instead, run:", asked);
+		vouch__summary_type(refused->summary, "", "vouch switchover %s",
+				    asked);
+	} else {
+		vouch__summary_say(
+			refused->summary, "rule 300 WRITABLE",
+			"To see whether %s can commit, run on %s:", name, name);
+		vouch__summary_type(refused->summary, name, "vouch status");
+	}
+}
+
+/* --- waiting --- */
+
+/* Returns true if the agent retries without an operator's action. The causes
+ * of the rules after 600 may last, so their advice has a command. */
+static int ends_by_itself(const struct vouch_refused *refused)
 {
 	return vouch__managed(refused->evidence) &&
-	       refused->evidence->nodes[node].online == VOUCH_YES;
+	       refused->lead->rule <= VOUCH_RULE_READY &&
+	       (vouch__verdict_leads(refused->verdict, VOUCH_NEXT_LOOK) ==
+			VOUCH_LEADS_THERE ||
+		vouch__verdict_leads(refused->verdict, VOUCH_NEXT_WAIT) ==
+			VOUCH_LEADS_THERE);
 }
 
-/* --- one move ------------------------------------------------------------- */
-
-/* Adds the command that retries the promotion, after the command `first`. */
-static void retry_add(struct vouch_refused *refused, const char *candidate,
-		      const char *first)
+/* Completes "Wait until". */
+static const char *awaited(const struct vouch_refused *refused)
 {
-	const char *joint = first[0] ? " && " : "";
-
-	if (vouch__managed(refused->evidence))
-		TYPE(candidate,
-		     "%s%scrm_resource --cleanup --resource %s --node %s",
-		     first, joint, refused->evidence->cluster, candidate);
-	else
-		TYPE(candidate, "%s%svouch promote", first, joint);
-}
-
-static const char *way_back(const struct vouch_refused *refused, uint8_t node)
-{
-	const struct vouch_node *of = &refused->evidence->nodes[node];
-
-	if (!vouch__managed(refused->evidence))
-		return "Start PostgreSQL on @n";
-	if (of->probe.condition != VOUCH_ABSENT)
-		return "Restore the correct database on @n, or correct its "
-		       "address";
-	if (of->online == VOUCH_YES)
-		return "Repair PostgreSQL on @n ('vouch doctor' on that node "
-		       "shows the problem)";
-	if (refused->lead->rule == VOUCH_RULE_EXCLUSION ||
-	    of->unclean != VOUCH_NO)
-		return "Bring @n back: power it on, or repair its network";
-	return "Start @n and its cluster services";
-}
-
-static uint8_t place_of(const struct vouch_refused *refused, uint8_t candidate,
-			const struct vouch_move *move)
-{
-	return vouch__move_has(move, VOUCH_ON_NODE) ||
-			       (move->action == VOUCH_DO_RESTART &&
-				!vouch__managed(refused->evidence))
-		       ? move->node
-		       : candidate;
-}
-
-static void move_fill(const struct vouch_refused *refused, uint8_t candidate,
-		      const struct vouch_move *move, const char *form,
-		      char text[VOUCH_SENTENCE_SIZE])
-{
-	char back[VOUCH_SENTENCE_SIZE] = "", lower[VOUCH_SENTENCE_SIZE];
-
-	if (move->action == VOUCH_DO_START)
-		VOUCH_FILL(way_back(refused, move->node), back,
-			   sizeof(back), ['n'] = NAME(move->node));
-	VOUCH_COPY(lower, back);
-	lower[0] = (char)tolower((unsigned char)lower[0]);
-	VOUCH_FILL(form, text, VOUCH_SENTENCE_SIZE, ['n'] = NAME(move->node),
-		   ['c'] = NAME(candidate), ['b'] = back, ['l'] = lower,
-		   ['w'] = NAME(place_of(refused, candidate, move)),
-		   ['r'] = refused->evidence->cluster);
-}
-
-static void command_fill(const struct vouch_refused *refused, uint8_t candidate,
-			 const struct vouch_move *move,
-			 char text[VOUCH_SENTENCE_SIZE])
-{
-	const struct vouch_operator_command *row =
-		&vouch__commands[move->action];
-
-	move_fill(refused, candidate, move,
-		  row->alone && !vouch__managed(refused->evidence)
-			  ? row->alone
-			  : row->command,
-		  text);
-}
-
-/* `gone` is the node whose return would make this move needless, or
- * VOUCH_NO_NODE. A command for another node does not include the retry. */
-static void move_describe(struct vouch_refused *refused, uint8_t candidate,
-			  const struct vouch_move *move, uint8_t gone)
-{
-	const struct vouch_operator_command *row =
-		&vouch__commands[move->action];
-	const uint8_t place = place_of(refused, candidate, move);
-	char text[VOUCH_SENTENCE_SIZE];
-
-	if (gone != VOUCH_NO_NODE && row->otherwise) {
-		move_fill(refused, candidate, move, row->otherwise, text);
-		SAY(is_online(refused, gone)
-			    ? "If PostgreSQL cannot run on %s, %s"
-			    : "If %s cannot come back, %s",
-		    NAME(gone), text);
-	} else {
-		for (size_t i = 0; i < 2 && row->says[i]; i++) {
-			move_fill(refused, candidate, move, row->says[i], text);
-			SAY("%s", text);
-		}
+	if (is_advised(refused->lead, VOUCH_ADVICE_AWAIT_FENCING))
+		return "the fencing has finished";
+	switch (refused->easiest->changes[0].kind) {
+	case VOUCH_CHANGE_ATTEMPT:
+		return "the running promotion has finished";
+	case VOUCH_CHANGE_OPERATION:
+		return "Pacemaker's pending operation has finished";
+	case VOUCH_CHANGE_READ:
+	case VOUCH_CHANGE_REPLAY:
+		return "WAL replay has caught up";
+	default:
+		return "the cluster is stable";
 	}
-	if (!row->command) {
-		brief_set(refused, "Check the other nodes", "", "");
-		return;
-	}
-	command_fill(refused, candidate, move, text);
-	if (place == refused->evidence->request.candidate && text[0] &&
-	    move->action != VOUCH_DO_ASSERT)
-		brief_set(refused, "Run: ", text, "");
-	if (row->flags & VOUCH_RETRIES && place == candidate)
-		retry_add(refused, NAME(candidate), text);
-	else
-		TYPE(NAME(place), "%s", text);
-	refused->summary->move = *move;
 }
 
-/* The agent retries by itself, except after the rules whose causes may last. */
-static void wait_describe(struct vouch_refused *refused, uint8_t candidate,
-			  const char *event)
+static void wait_advise(struct vouch_refused *refused, const char *from)
 {
+	const char *asked = vouch__refused_asked(refused);
+
 	brief_set(refused, "Wait", "", "");
-	if (vouch__managed(refused->evidence) &&
-	    refused->lead->rule <= VOUCH_RULE_READY &&
-	    (vouch__verdict_leads(refused->verdict, VOUCH_NEXT_LOOK) ==
-		     VOUCH_LEADS_THERE ||
-	     vouch__verdict_leads(refused->verdict, VOUCH_NEXT_WAIT) ==
-		     VOUCH_LEADS_THERE)) {
-		SAY("Wait until %s. No action is needed.", event);
+	if (ends_by_itself(refused)) {
+		vouch__summary_say(refused->summary, from,
+				   "Wait until %s. No action is needed.",
+				   awaited(refused));
 		return;
 	}
-	SAY("Wait until %s. If there is still no primary, run on %s:", event,
-	    NAME(candidate));
-	retry_add(refused, NAME(candidate), "");
+	vouch__summary_say(
+		refused->summary, from,
+		"Wait until %s. If there is still no primary, run on %s:",
+		awaited(refused), asked);
+	vouch__refused_again(refused, "");
 }
 
-/* --- a plan --------------------------------------------------------------- */
+/* --- another node --- */
 
-/* Returns the first move that an operator makes and this file can describe. */
-static const struct vouch_move *first_of(const struct vouch_plan *plan)
+static void another_advise(struct vouch_refused *refused, uint8_t node,
+			   const char *from)
 {
-	VOUCH_EACH (move, plan->moves, plan->count)
-		if (!move->obstacle && move->action < VOUCH_DO_AWAIT_ATTEMPT)
-			return move;
+	const char *name = vouch__refused_name(refused, node);
+
+	if (vouch__managed(refused->evidence)) {
+		vouch__summary_say(refused->summary, from,
+				   "%s can take over instead. If there is no "
+				   "primary within a minute, run on %s:",
+				   name, name);
+		vouch__summary_type(refused->summary, name, "vouch check");
+		brief_set(refused, "", name, " is tried next");
+	} else {
+		vouch__summary_say(
+			refused->summary, from,
+			"%s can take over instead. On %s, run:", name, name);
+		vouch__summary_type(refused->summary, name, "vouch promote");
+	}
+}
+
+/* --- the last primary comes back --- */
+
+/* The cluster has it, and only its database does not answer. */
+static int is_here(const struct vouch_refused *refused)
+{
+	return vouch__managed(refused->evidence) &&
+	       refused->evidence->nodes[refused->last].online == VOUCH_YES;
+}
+
+/* Returns the first change that starts or excludes a node, or NULL. The next
+ * `vouch status` advises the rest. */
+static const struct vouch_change *first_step(const struct vouch_remedy *set)
+{
+	VOUCH_EACH (change, set->changes, set->count)
+		if (change->kind >= VOUCH_CHANGE_ANSWER &&
+		    change->kind <= VOUCH_CHANGE_ASSERT)
+			return change;
 	return NULL;
 }
 
-/* Returns the move to make if that node never responds, unless a loss is
- * offered for that case. */
-static const struct vouch_move *other_of(const struct vouch_refused *refused,
-					 uint8_t node)
+/* What is left where it never does. */
+static void last_gone(struct vouch_refused *refused)
 {
-	const struct vouch_plan *plan = &refused->plans->other;
-	const struct vouch_move *first = first_of(plan);
+	const struct vouch_remedy *other =
+		vouch__refused_without(refused, refused->last);
+	const char *last = vouch__refused_name(refused, refused->last);
+	const char *asked = vouch__refused_asked(refused);
+	char from[VOUCH_FROM_SIZE], text[VOUCH_SENTENCE_SIZE / 2];
+	char never[VOUCH_NAME_SIZE + 32];
+	const struct vouch_change *first = other ? first_step(other) : NULL;
+	const enum vouch_change_kind kind =
+		first ? first->kind : VOUCH_CHANGE_COLLECT;
 
-	if (plan->risk == VOUCH_RISK_LOSS &&
-	    (refused->summary->offer.count > 0 ||
-	     (first && first->action == VOUCH_DO_OVERRIDE_RECORDS)))
-		return NULL;
-	VOUCH_EACH (move, plan->moves, plan->count)
-		if (move->node == node && !move->obstacle)
-			return move;
-	return first;
+	if (other)
+		(void)vouch__refused_from(refused, other, from);
+	if (is_here(refused))
+		VOUCH_PRINT(never, "PostgreSQL cannot run on %s", last);
+	else
+		VOUCH_PRINT(never, "%s cannot come back", last);
+	if (kind == VOUCH_CHANGE_ANSWER) {
+		vouch__refused_back(refused, first->node, text, sizeof(text));
+		text[0] = (char)tolower((unsigned char)text[0]);
+		vouch__summary_say(refused->summary, from,
+				   "If %s, %s. Then, on %s, run:", never, text,
+				   asked);
+		vouch__refused_again(refused, "");
+	} else if (kind == VOUCH_CHANGE_FENCE && first->node != refused->last) {
+		vouch__refused_step(refused, first, from);
+	} else if (kind == VOUCH_CHANGE_FENCE) {
+		vouch__summary_say(refused->summary, from,
+				   "If %s, fence %s. On %s, run:", never, last,
+				   asked);
+		VOUCH_PRINT(text, "stonith_admin --fence %s", last);
+		vouch__refused_again(refused, text);
+	} else if (kind == VOUCH_CHANGE_CONFIRM ||
+		   kind == VOUCH_CHANGE_ASSERT) {
+		vouch__summary_say(
+			refused->summary, from,
+			"If %s, power %s off by hand. Once it is off, run on "
+			"%s:",
+			never, vouch__refused_name(refused, first->node),
+			asked);
+		vouch__refused_off(refused, first->node);
+	} else if (is_advised(refused->lead, VOUCH_ADVICE_COLLATION)) {
+		vouch__refused_step(
+			refused, &accept_collation,
+			vouch__refused_finding(refused->lead, from));
+	} else if (is_here(refused)) {
+		vouch__summary_say(
+			refused->summary, "cluster: operations",
+			"If Pacemaker does not start that server, run:");
+		vouch__summary_type(refused->summary, "",
+				    "crm_resource --refresh --resource %s",
+				    refused->evidence->cluster);
+	} else if (refused->lead->rule >= VOUCH_RULE_ORDER &&
+		   !vouch__managed(refused->evidence)) {
+		vouch__summary_say(refused->summary, "no remedy without it",
+				   "If %s is permanently lost, commits may be "
+				   "missing: see data-loss.md in the manual.",
+				   last);
+	}
 }
 
-/* The server on that node is needed, but may never respond. */
-static void return_describe(struct vouch_refused *refused, uint8_t node)
+/* It alone has every acknowledged commit. */
+static void last_alone(struct vouch_refused *refused)
 {
-	const struct vouch_plans *plans = refused->plans;
-	const struct vouch_move start = { VOUCH_DO_START, node, NULL };
-	const struct vouch_move *other = other_of(refused, node);
-	const int is_managed = vouch__managed(refused->evidence);
-	const int is_last = plans->best.candidate == node &&
-			    plans->best.risk == VOUCH_RISK_REVERSIBLE &&
-			    vouch__promoted_last(refused->evidence) == node;
-	const int is_there =
-		is_online(refused, node) ||
-		refused->evidence->nodes[node].probe.condition != VOUCH_ABSENT;
-	const int may_write = refused->lead->rule < VOUCH_RULE_ORDER;
-	const char *name = NAME(node);
-	char text[VOUCH_SENTENCE_SIZE];
+	static const char from[] = "no remedy without the last primary";
+	const char *last = vouch__refused_name(refused, refused->last);
 
-	if (refused->lead->rule == VOUCH_RULE_EXCLUSION && !is_there)
-		brief_set(refused, "Bring ", name, " back");
-	brief_set(refused, is_there ? "Check " : "Start ", name, "");
-	if (is_managed && !is_there && !other && !may_write) {
-		if (is_last)
-			SAY("As soon as %s is back, it is promoted again "
-			    "automatically.",
-			    name);
-		SAY("Power %s on. If it is already running, run on %s:", name,
-		    name);
-		TYPE(name, "systemctl start pacemaker");
+	vouch__summary_say(
+		refused->summary, from,
+		"As soon as %s is back, it is promoted again automatically.",
+		last);
+	vouch__summary_say(refused->summary, from,
+			   "Power %s on. If it is already running, run on %s:",
+			   last, last);
+	vouch__summary_type(refused->summary, last,
+			    "systemctl start pacemaker");
+	brief_set(refused, "Start ", last, "");
+}
+
+static int is_alone(const struct vouch_refused *refused)
+{
+	return vouch__managed(refused->evidence) && !is_here(refused) &&
+	       refused->lead->rule >= VOUCH_RULE_ORDER &&
+	       !is_advised(refused->lead, VOUCH_ADVICE_COLLATION) &&
+	       !vouch__refused_without(refused, refused->last);
+}
+
+static void last_returns(struct vouch_refused *refused)
+{
+	static const char from[] =
+		"asked again, as if the last primary answered";
+	const char *last = vouch__refused_name(refused, refused->last);
+	int here = is_here(refused);
+	char text[VOUCH_SENTENCE_SIZE / 2];
+
+	if (is_alone(refused)) {
+		last_alone(refused);
 		return;
 	}
-	if (!is_last && !other) {
-		move_describe(refused, refused->evidence->request.candidate,
-			      &start, VOUCH_NO_NODE);
-		return;
-	}
-	move_fill(refused, node, &start, "@b.", text);
-	SAY("%s", text);
-	if (is_last)
-		SAY(is_managed ? "%s is then promoted again automatically."
-			       : "Then promote %s again with 'vouch promote' "
-				 "on that node.",
-		    name);
-	if (other) {
-		const uint8_t next = plans->other.candidate;
-
-		/* That node may have to be started too. */
-		move_describe(refused,
-			      refused->evidence->nodes[next].probe.condition ==
-					      VOUCH_PRESENT
-				      ? next
-				      : refused->evidence->request.candidate,
-			      other, node);
-	} else if (is_online(refused, node)) {
-		SAY("If Pacemaker does not start that server, run:");
-		TYPE("", "crm_resource --refresh --resource %s",
-		     refused->evidence->cluster);
-	} else if (!is_managed && !may_write) {
-		SAY("If %s is permanently lost, commits may be missing: see "
-		    "data-loss.md in the manual.",
-		    name);
-	}
+	vouch__refused_back(refused, refused->last, text, sizeof(text));
+	vouch__summary_say(refused->summary, from, "%s.", text);
+	if (vouch__managed(refused->evidence))
+		vouch__summary_say(refused->summary, from,
+				   "%s is then promoted again automatically.",
+				   last);
+	else
+		vouch__summary_say(refused->summary, from,
+				   "Then promote %s again with 'vouch promote' "
+				   "on that node.",
+				   last);
+	if (refused->lead->rule == VOUCH_RULE_EXCLUSION && !here)
+		brief_set(refused, "Bring ", last, " back");
+	else
+		brief_set(refused, here ? "Check " : "Start ", last, "");
+	last_gone(refused);
 }
 
-static void plan_describe(struct vouch_refused *refused,
-			  const struct vouch_plan *plan)
+/* --- a witness is missing --- */
+
+static int lacks_witness(const struct vouch_finding *finding)
 {
-	const struct vouch_move *first = first_of(plan);
-	const char *name = NAME(plan->candidate);
-
-	if (first && first->action == VOUCH_DO_START) {
-		return_describe(refused, first->node);
-	} else if (first) {
-		move_describe(refused, plan->candidate, first, VOUCH_NO_NODE);
-	} else if (plan->count > 0 && !plan->moves[plan->count - 1].obstacle) {
-		wait_describe(
-			refused, plan->candidate,
-			vouch__commands[plan->moves[plan->count - 1].action]
-				.says[0]);
-	} else if (plan->candidate == refused->evidence->request.candidate) {
-		wait_describe(refused, plan->candidate,
-			      "the cluster is stable");
-	} else if (vouch__managed(refused->evidence)) {
-		SAY("%s can take over instead. If there is no primary within a "
-		    "minute, run on %s:",
-		    name, name);
-		TYPE(name, "vouch check");
-		brief_set(refused, "", name, " is tried next");
-	} else {
-		SAY("%s can take over instead. On %s, run:", name, name);
-		TYPE(name, "vouch promote");
-	}
+	return finding->rule == VOUCH_RULE_WITNESSED ||
+	       finding->rule == VOUCH_RULE_SUSPENDED;
 }
 
-/* --- no plan without a loss ----------------------------------------------- */
-
-static void reason_describe(struct vouch_refused *refused, const char *form)
+static void witness_returns(struct vouch_refused *refused)
 {
-	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
+	const char *name = vouch__refused_name(refused, refused->lead->node);
+	const int is_absent =
+		refused->evidence->nodes[refused->lead->node].online !=
+		VOUCH_YES;
+	char from[VOUCH_FROM_SIZE];
 
-	if (!form)
-		return;
-	vouch__refused_fill(refused, refused->lead, form, text, sizeof(text));
-	vouch__summary_say(refused->summary,
-			   vouch__refused_finding(refused->lead, from), "%s",
-			   text);
+	(void)vouch__refused_finding(refused->lead, from);
+	vouch__summary_say(
+		refused->summary, from,
+		is_absent ? "Power %s on. If it is already running, run on %s:"
+			  : "PostgreSQL must run on %s. To see why it does "
+			    "not, run on %s:",
+		name, name);
+	vouch__summary_type(refused->summary, name,
+			    is_absent ? "systemctl start pacemaker"
+				      : "vouch doctor");
+	brief_set(refused, is_absent ? "Start " : "Check ", name, "");
 }
+
+/* --- no change would help --- */
 
 static void reason_fix(struct vouch_refused *refused)
 {
 	const struct vouch_refused_reason *row =
 		vouch__refused_row(refused->lead->reason);
 	const char *asked = vouch__refused_asked(refused);
-	char text[VOUCH_SENTENCE_SIZE];
+	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
 
-	reason_describe(refused,
-			row->fix ? row->fix
-				 : "To see what the promotion requires, run on "
-				   "@c:");
-	if (!row->fix)
-		TYPE(asked, "vouch check --proof");
+	(void)vouch__refused_finding(refused->lead, from);
+	if (row->fix) {
+		vouch__refused_fill(refused, refused->lead, row->fix, text,
+				    sizeof(text));
+		vouch__summary_say(refused->summary, from, "%s", text);
+	}
 	if (row->command) {
 		vouch__refused_fill(refused, refused->lead, row->command, text,
 				    sizeof(text));
-		TYPE("", "%s", text);
+		vouch__summary_type(refused->summary, "", "%s", text);
 	}
 	/* Under Pacemaker, the promotion itself restarts that server. */
 	if (refused->lead->reason == VOUCH_R_MODULE_MISSING)
-		retry_add(refused, asked,
-			  vouch__managed(refused->evidence)
-				  ? ""
-				  : "vouch stop && vouch start");
-}
-
-/* A server may have more than the search supposes, so each one is heard. */
-static void chance_describe(struct vouch_refused *refused)
-{
-	const struct vouch_plans *plans = refused->plans;
-	const struct vouch_loss_offer *offer = &refused->summary->offer;
-	const struct vouch_move *first = first_of(&plans->best);
-	const int is_offered = offer->count > 0;
-
-	VOUCH_EACH (move, plans->best.moves, plans->best.count)
-		if (move->action == VOUCH_DO_START &&
-		    (lacks_witness(refused)
-			     ? move->node == refused->lead->node
-			     : is_offered && first->action != VOUCH_DO_SETTLE &&
-				       strcmp(NAME(move->node),
-					      offer->loss.lost) == 0))
-			first = move;
-	if (plans->certain.risk == VOUCH_RISK_LOSS && !is_offered &&
-	    !(first && first->action == VOUCH_DO_RESTORE_RECORDS))
-		plan_describe(refused, &plans->certain);
-	else if (is_advised(refused, VOUCH_ADVICE_TWO_SIDES) ||
-		 (!is_offered && !lacks_witness(refused) &&
-		  !(first && first->action == VOUCH_DO_RESTORE_RECORDS)))
-		reason_fix(refused);
-	else if (first && first->action == VOUCH_DO_START)
-		return_describe(refused, first->node);
-	else if (first)
-		move_describe(refused, plans->best.candidate, first,
-			      VOUCH_NO_NODE);
-	else
-		SAY("No node can prove that it has every acknowledged commit.");
-}
-
-/* A replaced CIB also vetoes `vouch accept-loss`, so its override is offered as
- * a loss. Only an offline or a reinstalled member can have had its records. */
-static void override_offer(const struct vouch_refused *refused,
-			   struct vouch_loss_offer *offer)
-{
-	const struct vouch_evidence *evidence = refused->evidence;
-	struct vouch_summary words = { .count = 0 };
-
-	if (offer->count > 0)
-		words.sentences[words.count++] = offer->sentences[0];
-	for (uint8_t i = 0; i < evidence->witnesses.count && words.count == 0;
-	     i++)
-		if (evidence->nodes[i].online != VOUCH_YES ||
-		    refused->situation->without_data >> i & 1)
-			vouch__summary_say(
-				&words, FROM,
-				"If %s cannot come back, you can accept data "
-				"loss: every commit of an unrecorded primary "
-				"is then lost.",
-				NAME(i));
-	if (words.count == 0)
+		vouch__refused_again(refused,
+				     vouch__managed(refused->evidence)
+					     ? ""
+					     : "vouch stop && vouch start");
+	if (row->fix)
 		return;
-	VOUCH_PRINT(offer->command.node, "%s",
-		    NAME(refused->situation->own->request.candidate));
-	vouch__summary_say(&words, FROM,
-			   "First give up the records that the CIB may lack. "
-			   "After the next command, check vouch status again. "
-			   "On %s, run:",
-			   offer->command.node);
-	memcpy(offer->sentences, words.sentences, sizeof(offer->sentences));
-	offer->count = VOUCH_FITS(offer->command.text, "%s",
-				  refused->situation->override)
-			       ? words.count
-			       : 0;
+	vouch__summary_say(
+		refused->summary, from,
+		"To see what the promotion requires, run on %s:", asked);
+	vouch__summary_type(refused->summary, asked, "vouch check --proof");
 }
 
-/* An offer begins with the loss, or with the exclusion that must precede it.
- * Any other move comes first, as ordinary advice. */
-static void loss_offer(struct vouch_refused *refused, int may_be_stale)
+/* --- the last resort --- */
+
+/* Returns true if the veto comes from the other promotion with that epoch. */
+static int is_disputed(const struct vouch_refused *refused)
 {
-	const struct vouch_plans *plans = refused->plans;
-	const struct vouch_plan *plan = &plans->certain;
-	const struct vouch_move *first = first_of(plan);
-	const enum vouch_action action = first ? first->action : VOUCH_DO_COUNT;
-	struct vouch_loss_offer *offer = &refused->summary->offer;
-
-	if (plan->risk != VOUCH_RISK_LOSS ||
-	    (plan->count > 0 && action != VOUCH_DO_OVERRIDE_RECORDS &&
-	     action != VOUCH_DO_FENCE && action != VOUCH_DO_ASSERT))
-		return;
-	offer->loss = plan->loss;
-	VOUCH_PRINT(offer->loss.node, "%s", vouch__refused_asked(refused));
-	VOUCH_PRINT(offer->loss.ahead, "%s",
-		    plan->candidate == refused->evidence->request.candidate
-			    ? ""
-			    : NAME(plan->candidate));
-	if (first && first->node != VOUCH_NO_NODE) {
-		VOUCH_PRINT(offer->loss.lost, "%s", NAME(first->node));
-		VOUCH_PRINT(offer->first.node, "%s", NAME(plan->candidate));
-		command_fill(refused, plan->candidate, first,
-			     offer->first.text);
-		offer->is_by_hand = action == VOUCH_DO_ASSERT;
-	}
-	VOUCH_EACH (node, refused->evidence->nodes,
-		    refused->evidence->node_count)
-		if (strcmp(node->name, offer->loss.lost) == 0)
-			offer->has_lost_wal =
-				node->probe.condition == VOUCH_PRESENT;
-	offer->has_other_way = is_advised(refused, VOUCH_ADVICE_TWO_SIDES) ||
-			       plans->other.risk < VOUCH_RISK_LOSS;
-	VOUCH_EACH (move, plans->best.moves, plans->best.count)
-		offer->has_other_way |=
-			strcmp(NAME(move->node), offer->loss.lost) != 0 ||
-			offer->has_lost_wal;
-	offer->may_be_stale = may_be_stale;
-	if (plan->loss.epoch != 0)
-		vouch__loss_offer_describe(offer);
-	if (action == VOUCH_DO_OVERRIDE_RECORDS)
-		override_offer(refused, offer);
-}
-
-/* --- all of it ------------------------------------------------------------ */
-
-/* A writable node is the primary, and no advice may stop it by accident. */
-static void writer_describe(struct vouch_refused *refused)
-{
-	const uint8_t node = (uint8_t)refused->lead->node;
-	const char *name = NAME(node), *asked = vouch__refused_asked(refused);
-
-	if (node != vouch__promoted_last(refused->evidence) ||
-	    node == refused->evidence->request.candidate) {
-		SAY("The last promotion of this server was not made by vouch. "
-		    "On %s, run:",
-		    name);
-		TYPE(name, "vouch doctor");
-		brief_set(refused, "Check ", name, "");
-	} else if (!vouch__managed(refused->evidence)) {
-		SAY("To see whether %s can commit, run on %s:", name, name);
-		TYPE(name, "vouch status");
-	} else if (is_online(refused, node)) {
-		SAY("To make %s the primary instead, run:", asked);
-		TYPE("", "vouch switchover %s", asked);
-	} else {
-		SAY("Pacemaker cannot reach %s. Repair its network, and start "
-		    "its cluster services.",
-		    name);
-		brief_set(refused, "Check ", name, "");
-	}
+	return is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES) ||
+	       refused->lead->rule == VOUCH_RULE_WITNESSED ||
+	       refused->summary->offer.count > 0;
 }
 
 /* No loss is offered while this step remains, because the stale node may have
@@ -483,68 +355,315 @@ static void writer_describe(struct vouch_refused *refused)
 static void stale_side_stop(struct vouch_refused *refused,
 			    const struct vouch_two_sides *sides)
 {
-	const struct vouch_move stop = { VOUCH_DO_STOP, sides->stale, NULL };
+	const struct vouch_change stop = { VOUCH_CHANGE_STOP, sides->stale };
+	char from[VOUCH_FROM_SIZE];
 
 	memset(&refused->summary->offer, 0, sizeof(refused->summary->offer));
-	SAY("Keep the data of %s and its standbys. %s was also promoted, but "
-	    "none of its commits was acknowledged. If the next step does not "
-	    "help, read the manual under \"contradict each other\".",
-	    NAME(sides->other), NAME(sides->stale));
+	vouch__summary_say(refused->summary,
+			   vouch__refused_finding(refused->lead, from),
+			   "Keep the data of %s and its standbys. %s was also "
+			   "promoted, but none of its commits was "
+			   "acknowledged. If the next step does not help, read "
+			   "the manual under \"contradict each other\".",
+			   vouch__refused_name(refused, sides->other),
+			   vouch__refused_name(refused, sides->stale));
 	if (vouch__is_stoppable(refused->evidence, sides->stale))
-		move_describe(refused, refused->evidence->request.candidate,
-			      &stop, VOUCH_NO_NODE);
+		vouch__refused_step(refused, &stop, from);
 }
 
-/* The caller describes an obstacle, whose command may not help. */
-static void exclusion_add(struct vouch_refused refused)
+/* The node may decide, its standby runs, nobody writes or is being fenced, all
+ * nodes have the same database, and commits may be missing. */
+static int lacks_commits(const struct vouch_verdict *verdict)
 {
-	const struct vouch_plan *plan = &refused.plans->certain;
-	const struct vouch_move *move = first_of(plan);
-	struct vouch_summary words = { .count = 0 }, *summary = refused.summary;
-	char text[VOUCH_SENTENCE_SIZE];
+	int lacks = 0;
 
-	if (plan->risk >= VOUCH_RISK_LOSS || !move ||
-	    !vouch__commands[move->action].otherwise)
+	VOUCH_EACH (finding, verdict->findings, verdict->finding_count) {
+		if (finding->outcome != VOUCH_UNPROVEN ||
+		    finding->rule == VOUCH_RULE_AUTHORIZED)
+			continue;
+		if (is_advised(finding, VOUCH_ADVICE_DIVERGED) ||
+		    is_advised(finding, VOUCH_ADVICE_TWO_SIDES)) {
+			lacks = 1;
+			continue;
+		}
+		if (finding->rule < VOUCH_RULE_EXCLUSION ||
+		    (finding->rule >= VOUCH_RULE_SYSTEM &&
+		     finding->rule < VOUCH_RULE_ORDER) ||
+		    is_advised(finding, VOUCH_ADVICE_AWAIT_FENCING) ||
+		    is_advised(finding, VOUCH_ADVICE_NO_LOSS))
+			return 0;
+		lacks |= (finding->rule >= VOUCH_RULE_COVERAGE &&
+			  finding->rule <= VOUCH_RULE_UNSEEN) ||
+			 lacks_witness(finding) ||
+			 is_advised(finding, VOUCH_ADVICE_MAY_LACK);
+	}
+	return lacks;
+}
+
+static int needs_a_return(const struct vouch_evidence *evidence,
+			  const struct vouch_remedy *set)
+{
+	VOUCH_EACH (change, set->changes, set->count)
+		if (change->kind == VOUCH_CHANGE_ANSWER ||
+		    (change->kind == VOUCH_CHANGE_VOID &&
+		     evidence->nodes[change->node].probe.condition ==
+			     VOUCH_ABSENT))
+			return 1;
+	return 0;
+}
+
+/* Returns a former primary that may still write, or VOUCH_NO_NODE. */
+static uint8_t unexcluded_find(const struct vouch_refused *refused,
+			       int is_stoppable)
+{
+	const struct vouch_evidence *evidence = refused->evidence;
+
+	VOUCH_EACH (finding, refused->verdict->findings,
+		    refused->verdict->finding_count)
+		if (finding->rule == VOUCH_RULE_EXCLUSION &&
+		    finding->outcome == VOUCH_UNPROVEN &&
+		    !is_advised(finding, VOUCH_ADVICE_AWAIT_FENCING) &&
+		    finding->node < evidence->node_count &&
+		    finding->node != evidence->request.candidate &&
+		    vouch__is_stoppable(evidence, (uint8_t)finding->node) ==
+			    is_stoppable)
+			return (uint8_t)finding->node;
+	return VOUCH_NO_NODE;
+}
+
+/* Accepting data loss is no exclusion (P6-A1). Never advise asserting that a
+ * node is off while it is running. */
+static void exclusion_first(struct vouch_refused refused, uint8_t node,
+			    struct vouch_loss_offer *offer)
+{
+	const struct vouch_node *of = &refused.evidence->nodes[node];
+	struct vouch_summary step = { .count = 0 };
+
+	refused.summary = &step;
+	VOUCH_COPY(offer->loss.lost, of->name);
+	offer->is_by_hand = of->online == VOUCH_NO &&
+			    of->probe.condition == VOUCH_ABSENT &&
+			    !vouch__is_present(refused.evidence, node);
+	if (offer->is_by_hand)
+		vouch__refused_off(&refused, node);
+	else
+		vouch__summary_type(&step, vouch__refused_asked(&refused),
+				    "stonith_admin --fence %s", of->name);
+	offer->first = step.command;
+}
+
+/* A verdict ends before rule 700 while `writer` is not excluded. */
+static int loss_case_find(const struct vouch_refused *refused, uint8_t writer,
+			  struct vouch_loss *loss)
+{
+	VOUCH_LOCAL(struct vouch_evidence, changed);
+	VOUCH_LOCAL(struct vouch_verdict, tried);
+	const struct vouch_change off[] = { { VOUCH_CHANGE_CONFIRM, writer },
+					    { VOUCH_CHANGE_ASSERT, writer } };
+
+	if (lacks_commits(refused->verdict))
+		return vouch__loss_case(refused->evidence, refused->verdict,
+					loss);
+	if (writer == VOUCH_NO_NODE ||
+	    refused->verdict->deciding_rule != VOUCH_RULE_EXCLUSION)
+		return 0;
+	vouch__changes_apply(refused->evidence, off, 2, changed);
+	vouch__decide(changed, tried);
+	return lacks_commits(tried) && vouch__loss_case(changed, tried, loss);
+}
+
+/* Returns the running node that rule 744 prefers to `node`, or VOUCH_NO_NODE.
+ */
+static uint8_t further_find(const struct vouch_evidence *evidence, uint8_t node)
+{
+	VOUCH_LOCAL(struct vouch_evidence, changed);
+	VOUCH_LOCAL(struct vouch_verdict, tried);
+	const struct vouch_change move = { VOUCH_CHANGE_PROMOTE, node };
+
+	vouch__changes_apply(evidence, &move,
+			     node != evidence->request.candidate, changed);
+	VOUCH_EACH (other, changed->nodes, changed->node_count)
+		memset(&other->stopped, 0, sizeof(other->stopped));
+	changed->claim.kind = VOUCH_KIND_ACCEPTED_LOSS;
+	changed->branch.directory.timeline =
+		evidence->nodes[node].probe.timeline;
+	vouch__decide(changed, tried);
+	VOUCH_EACH (finding, tried->findings, tried->finding_count)
+		if (finding->reason == VOUCH_R_BRANCH_BEHIND)
+			return (uint8_t)finding->node_b;
+	return VOUCH_NO_NODE;
+}
+
+/* Names the node on which the kernel would permit `vouch accept-loss`. */
+static void furthest_name(const struct vouch_evidence *evidence,
+			  struct vouch_loss *loss)
+{
+	uint8_t best = evidence->request.candidate;
+
+	for (uint32_t i = 0; i < evidence->node_count; i++) {
+		const uint8_t further = further_find(evidence, best);
+
+		if (further == VOUCH_NO_NODE)
+			break;
+		best = further;
+	}
+	VOUCH_PRINT(loss->ahead, "%s",
+		    best == evidence->request.candidate
+			    ? ""
+			    : evidence->nodes[best].name);
+}
+
+/* Returns a standby whose restart may settle its open grant, or VOUCH_NO_NODE.
+ */
+static uint8_t unsettled_find(const struct vouch_evidence *evidence)
+{
+	const struct vouch_grant_view view =
+		vouch__grant_of(evidence, vouch__newest_epoch(evidence));
+
+	return view.known && view.outcome == VOUCH_GRANT_OPEN &&
+			       vouch__is_stoppable(evidence, view.holder)
+		       ? view.holder
+		       : VOUCH_NO_NODE;
+}
+
+/* Rule 744 prefers a stopped server with a higher epoch for as long as its node
+ * is online. Returns that node if the offer gives it up, and all other members
+ * respond, so that they keep quorum. Otherwise returns VOUCH_NO_NODE. */
+static uint8_t given_up_find(const struct vouch_evidence *evidence,
+			     const struct vouch_loss *loss)
+{
+	const uint64_t own =
+		evidence->nodes[evidence->request.candidate].probe.epoch;
+	uint8_t found = VOUCH_NO_NODE;
+
+	for (uint8_t i = 0; i < evidence->node_count; i++) {
+		const struct vouch_node *node = &evidence->nodes[i];
+
+		if (node->probe.condition == VOUCH_PRESENT)
+			continue;
+		if (strcmp(node->name, loss->lost) != 0 ||
+		    node->online != VOUCH_YES ||
+		    node->stopped.condition != VOUCH_PRESENT ||
+		    node->stopped.epoch <= own)
+			return VOUCH_NO_NODE;
+		found = i;
+	}
+	return found;
+}
+
+/* Whatever the veto, a loss is offered if commits may be missing, and each
+ * remedy needs a node that may never come back. */
+static void loss_offer(struct vouch_refused *refused, int may_be_stale)
+{
+	const struct vouch_evidence *evidence = refused->evidence;
+	struct vouch_loss_offer *offer = &refused->summary->offer;
+	/* The command itself stops the standbys. */
+	uint8_t writer = unexcluded_find(refused, 0);
+
+	if (!vouch__managed(evidence) || !refused->remedies)
 		return;
-	refused.summary = &words;
-	move_describe(&refused, plan->candidate, move, VOUCH_NO_NODE);
-	move_fill(&refused, plan->candidate, move,
-		  vouch__commands[move->action].otherwise, text);
-	vouch__summary_also(summary, FROM, "if that does not help, %s %s", text,
-			    words.command.text);
+	VOUCH_EACH (set, refused->remedies->sets, refused->remedies->count)
+		if (!needs_a_return(evidence, set))
+			return;
+	if (!loss_case_find(refused, writer, &offer->loss))
+		return;
+	furthest_name(evidence, &offer->loss);
+	if (writer == VOUCH_NO_NODE)
+		writer = given_up_find(evidence, &offer->loss);
+	/* The node that is to continue must not be fenced first. */
+	if (writer != VOUCH_NO_NODE &&
+	    strcmp(offer->loss.ahead, evidence->nodes[writer].name) != 0)
+		exclusion_first(*refused, writer, offer);
+	VOUCH_EACH (node, evidence->nodes, evidence->node_count)
+		if (strcmp(node->name, offer->loss.lost) == 0)
+			offer->has_lost_wal =
+				node->probe.condition == VOUCH_PRESENT;
+	offer->has_other_way =
+		is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES) ||
+		unsettled_find(evidence) != VOUCH_NO_NODE ||
+		vouch__refused_without(refused, refused->last);
+	offer->may_be_stale = may_be_stale;
+	vouch__loss_offer_describe(offer);
+}
+
+/* No small change leads to a permit. */
+static void last_resort_advise(struct vouch_refused *refused)
+{
+	static const char from[] = "no remedy without the last primary";
+	const struct vouch_loss_offer *offer = &refused->summary->offer;
+	const struct vouch_change stop = { VOUCH_CHANGE_STOP,
+					   unexcluded_find(refused, 1) };
+	const struct vouch_change restart = {
+		VOUCH_CHANGE_RESTART, unsettled_find(refused->evidence)
+	};
+
+	if (offer->count == 0 && stop.node != VOUCH_NO_NODE &&
+	    refused->lead->rule == VOUCH_RULE_EXCLUSION)
+		vouch__refused_step(refused, &stop, from);
+	else if (is_advised(refused->lead, VOUCH_ADVICE_COLLATION))
+		vouch__refused_step(refused, &accept_collation, from);
+	else if (offer->count == 0 ||
+		 is_advised(refused->lead, VOUCH_ADVICE_TWO_SIDES))
+		reason_fix(refused);
+	else if (restart.node != VOUCH_NO_NODE)
+		vouch__refused_step(refused, &restart, from);
+	else if (offer->has_lost_wal)
+		vouch__summary_say(refused->summary, from,
+				   "No node can prove that it has every "
+				   "acknowledged commit.");
+	else
+		vouch__summary_say(refused->summary, from,
+				   "Start %s and its PostgreSQL server.",
+				   offer->loss.lost);
+}
+
+static void remark_add(struct vouch_refused *refused)
+{
+	const char *remark = vouch__refused_row(refused->lead->reason)->remark;
+	char text[VOUCH_SENTENCE_SIZE], from[VOUCH_FROM_SIZE];
+
+	if (!remark)
+		return;
+	vouch__refused_fill(refused, refused->lead, remark, text, sizeof(text));
+	vouch__summary_say(refused->summary,
+			   vouch__refused_finding(refused->lead, from), "%s",
+			   text);
 }
 
 void vouch__refused_advise(struct vouch_refused *refused)
 {
-	const struct vouch_plans *plans = refused->plans;
+	const struct vouch_remedy *set = refused->easiest;
+	const struct vouch_loss_offer *offer = &refused->summary->offer;
 	const struct vouch_two_sides sides =
 		vouch__two_sides_find(refused->evidence, refused->verdict);
+	char from[VOUCH_FROM_SIZE] = "";
 
-	if (is_advised(refused, VOUCH_ADVICE_HAS_PRIMARY)) {
-		writer_describe(refused);
-		return;
-	}
-	if (is_advised(refused, VOUCH_ADVICE_AWAIT_FENCING)) {
-		wait_describe(refused, refused->evidence->request.candidate,
-			      "the fencing has finished");
-		return;
-	}
 	loss_offer(refused, sides.is_possible);
-	if (sides.stale != VOUCH_NO_NODE &&
-	    (is_advised(refused, VOUCH_ADVICE_TWO_SIDES) ||
-	     refused->lead->rule == VOUCH_RULE_WITNESSED ||
-	     plans->certain.risk == VOUCH_RISK_LOSS)) {
+	if (sides.stale != VOUCH_NO_NODE && is_disputed(refused)) {
 		stale_side_stop(refused, &sides);
 		return;
 	}
-	if (plans->best.moves[0].obstacle) {
-		exclusion_add(*refused);
-		return;
-	}
-	reason_describe(refused,
-			vouch__refused_row(refused->lead->reason)->remark);
-	if (plans->best.risk == VOUCH_RISK_NO_PLAN)
-		chance_describe(refused);
+	if (set)
+		(void)vouch__refused_from(refused, set, from);
+	remark_add(refused);
+	if (is_advised(refused->lead, VOUCH_ADVICE_HAS_PRIMARY))
+		writes_already(refused);
+	else if (is_advised(refused->lead, VOUCH_ADVICE_AWAIT_FENCING))
+		wait_advise(refused, "rule 330 FENCING_PENDING");
+	else if (set && vouch__refused_is_wait(set))
+		wait_advise(refused, from);
+	else if (set && set->count == 1 &&
+		 set->changes[0].kind == VOUCH_CHANGE_PROMOTE)
+		another_advise(refused, set->changes[0].node, from);
+	else if (lacks_witness(refused->lead) &&
+		 !(offer->count > 0 && offer->has_lost_wal))
+		witness_returns(refused);
+	else if (refused->last_returns)
+		last_returns(refused);
+	else if (refused->lead->reason == VOUCH_R_INFORMED_MINORITY)
+		reason_fix(refused);
+	else if (set)
+		vouch__refused_steps(refused, set);
 	else
-		plan_describe(refused, &plans->best);
+		last_resort_advise(refused);
 }

@@ -3,6 +3,7 @@
 #ifndef VOUCH_SUMMARY_REFUSED_PART_H
 #define VOUCH_SUMMARY_REFUSED_PART_H
 
+#include "explain/remedy.h"
 #include "summary/summary.h"
 #include "summary/veto_catalogue.h"
 
@@ -12,10 +13,14 @@ enum { VOUCH_REFUSED_BRIEF = 96 };
 struct vouch_refused {
 	const struct vouch_evidence *evidence;
 	const struct vouch_verdict *verdict;
-	/* The first of the proof's remedies; NULL: there is none. */
+	const struct vouch_remedies *remedies; /* NULL: nobody searched */
+	/* The easiest one that may be advised; NULL: there is none. */
 	const struct vouch_remedy *easiest;
-	const struct vouch_situation *situation;
-	const struct vouch_plans *plans;  /* NULL: no advice is wanted */
+	/* The last primary; VOUCH_NO_NODE: not known, or it is the one that was
+	 * asked. */
+	uint8_t last;
+	/* ... is away, and would be promoted again if it came back. */
+	int last_returns;
 	const struct vouch_finding *lead; /* why, before everything else */
 	struct vouch_summary *summary;	  /* receives the description */
 	/* What to do, in a few words for crm_mon; "": no room for it. */
@@ -35,6 +40,32 @@ void vouch__refused_fill(const struct vouch_refused *refused,
 /* "rule 330 FENCING_FAILED" */
 const char *vouch__refused_finding(const struct vouch_finding *finding,
 				   char from[VOUCH_FROM_SIZE]);
+
+/* refused_steps.c */
+void vouch__refused_choose(struct vouch_refused *refused);
+/* The easiest remedy that does without that node; NULL: there is none. */
+const struct vouch_remedy *
+vouch__refused_without(const struct vouch_refused *refused, uint8_t node);
+/* Returns true if the remedy only consists of waiting. */
+int vouch__refused_is_wait(const struct vouch_remedy *set);
+
+/* "remedy 2": where the verdict document has it. */
+const char *vouch__refused_from(const struct vouch_refused *refused,
+				const struct vouch_remedy *set,
+				char from[VOUCH_FROM_SIZE]);
+/* How a node comes back that does not answer: "Start n1 and its cluster". */
+void vouch__refused_back(const struct vouch_refused *refused, uint8_t node,
+			 char *text, size_t size);
+/* Adds the command that retries the promotion, after `first` if that is set. */
+void vouch__refused_again(struct vouch_refused *refused, const char *first);
+/* The same, after the operator's confirmation that a node is off. */
+void vouch__refused_off(struct vouch_refused *refused, uint8_t node);
+/* Adds the command of one change. */
+void vouch__refused_step(struct vouch_refused *refused,
+			 const struct vouch_change *change, const char *from);
+/* Adds what the changes of a remedy take. */
+void vouch__refused_steps(struct vouch_refused *refused,
+			  const struct vouch_remedy *set);
 
 /* refused_advice.c */
 /* Adds what to do. */

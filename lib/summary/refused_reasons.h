@@ -23,7 +23,7 @@ ROW(NOT_AUTHORIZED, STAY, YIELD, "Each promotion needs an operator's authorizati
 ROW(NOT_ADOPTED, STAY, 0, "vouch has not adopted this database yet.", "the database is not adopted yet",
     "On the running primary, run:", "vouch adopt")
 ROW(CLASS_BAD, STAY, 0, "@n is a remote node, a guest node or a bundle. vouch supports only full cluster nodes.",
-    "@n is not a full cluster node", "Run the database on full cluster nodes only.")
+    "@n is not a full cluster node")
 ROW(CLASS_UNKNOWN, STAY, 0, "@n is no longer a member of this database, or is not a node of the Pacemaker cluster.",
     "@n is not a cluster node")
 ROW(GRANTS_DISAGREE, STAY, 0, "Two records of the same promotion contradict each other.", "two records of one promotion disagree",
@@ -36,15 +36,12 @@ ROW(REPEAT_UNKNOWN, STAY, 0, "@n has no record of a promotion to restore to the 
 ROW(REPEAT_OUTDATED, STAY, 0, "The CIB records a later promotion than @n does.", "the CIB has a later promotion")
 ROW(HISTORY_FORM_BAD, STAY, 0, "The records of the database's histories are malformed.", "the evidence is malformed")
 ROW(HISTORY_OTHER_NODE, STAY, 0, "@n and @c have records from two different setups of vouch.", "@n has records from another setup",
-    "Stop Pacemaker on the node that missed 'vouch leave'. Once there is a primary, run 'vouch join' there.",
-    ADVICE(NO_LOSS))
+    "Stop Pacemaker on the node that missed 'vouch leave'. Once there is a primary, run 'vouch join' there.")
 ROW(HISTORY_OTHER_CIB, STAY, 0, "The CIB and @n have records from two different setups of vouch.", "the CIB is from another setup",
-    "Restore the CIB of the current setup, or start all nodes.",
-    ADVICE(NO_LOSS))
+    "Restore the CIB of the current setup, or start all nodes.")
 ROW(HISTORY_MISPLACED, STAY, 0, "vouch found records of more histories than it can compare.", "the evidence is malformed")
 ROW(HISTORY_BEHIND, STAY, 0, "The data on @n is from before an upgrade, a restore or an accepted data loss.",
-    "@n has data from an abandoned history", "Start a node that has the current data. Then, on @n, run:", "vouch rejoin",
-    ADVICE(NO_LOSS))
+    "@n has data from an abandoned history", "Start a node that has the current data. Then, on @n, run:", "vouch rejoin")
 ROW(ADOPTION_NO_PRIMARY, STAY, 0, "The server on @n is not running as a primary.", "@n is not a primary",
     "On the running primary, run:", "vouch adopt")
 ROW(ADOPTION_RIVAL, STAY, 0, "@n is also running as a primary.", "@n is also a primary")
@@ -189,26 +186,22 @@ ROW(STILL_CONNECTED, WAIT, 0, "@n has not confirmed that it has disconnected fro
 ROW(SUSPENDED_ALONE, RECHECK, 0, "@c was suspended, and @n may have acknowledged commits alone in the meantime.",
     "@n may have continued alone", "Start @n.")
 ROW(ATTRIBUTED_NOT, STAY, 0, "@n may have commits of a later primary that @c lacks.", "@n may have commits that @c lacks",
-    "Start the nodes that are offline.")
+    "Start the nodes that are offline.", ADVICE(MAY_LACK))
 
 /* --- other databases, other ways --- */
-ROW(SYSTEM_OTHER, STAY, WAIT, "@n has a different database: its system identifier does not match.", "@n has a different database",
-    ADVICE(NO_LOSS))
+ROW(SYSTEM_OTHER, STAY, WAIT, "@n has a different database: its system identifier does not match.", "@n has a different database")
 ROW(LINEAGE_BAD, STAY, WAIT, "The timeline history of @n is damaged or missing.", "@n has a damaged timeline history",
-    "Start the offline nodes. Once there is a primary, re-clone @n.",
-    ADVICE(NO_LOSS))
+    "Start the offline nodes. Once there is a primary, re-clone @n.")
 ROW(LINEAGE_FULL, STAY, WAIT, "@n ran an earlier release of vouch, which stops after 512 promotions.", "@n had too many promotions",
-    "Upgrade vouch on every node.",
-    ADVICE(NO_LOSS))
+    "Upgrade vouch on every node.")
 ROW(LINEAGE_NUMBER, STAY, WAIT,
     "@n and @m have diverged, or their WAL could not be compared. Each node may have commits that the other node lacks.",
     "@n and @m may have diverged",
     "The node with the most WAL may lack the newest commits. First read the manual under \"have diverged\".", ADVICE(TWO_SIDES))
 ROW(LINEAGE_UNRELATED, STAY, WAIT, "The databases on @n and @m have no common timeline history.",
-    "@n and @m have no common history",
-    ADVICE(NO_LOSS))
+    "@n and @m have no common history")
 ROW(LINEAGE_ROGUE, STAY, WAIT, "@n is on a timeline that began with a promotion outside vouch.",
-    "@n is on a timeline that vouch did not begin")
+    "@n is on a timeline that vouch did not begin", ADVICE(DIVERGED))
 
 /* --- a new branch --- */
 ROW(BRANCH_UNCLEAN, STAY, 0, "Pacemaker is blocked until @n is fenced.", "@n must be fenced first")
@@ -273,7 +266,7 @@ ROW(SITE_BEHIND, STAY, 0, "@n has more WAL than @c.", "@n has more WAL", SITES)
 ROW(AMENDABLE_NOT, STAY, 0, "@n cannot change its synchronous standbys without a restart.", "the change needs a restart")
 ROW(TRANSITION_SHORT, STAY, 0, "The records of synchronous replication on @n do not agree.", "the records do not agree")
 ROW(RAISE_LOST, RECHECK, 0, "@n has raised the number of synchronous standbys, and @c has no record of that.",
-    "a record of @n is missing", "Start @n.")
+    "a record of @n is missing", "Start @n.", ADVICE(MAY_LACK))
 ROW(POLICY_OFF, STAY, 0, "The policy is not chosen.", "the policy is not chosen")
 ROW(POLICY_SITES, STAY, 0, "No policy applies to a database with two sites.", "there are two sites")
 ROW(POLICY_OPERATOR, STAY, 0, "Each promotion needs an operator's authorization.", "an operator must authorize it")
@@ -292,7 +285,7 @@ ROW(POLICY_ASYNCHRONOUS, STAY, 0, "@n diverged while replication was asynchronou
 
 /* --- the node that was asked --- */
 ROW(READY_ABSENT, STAY, 0, "PostgreSQL does not respond on @n.", "PostgreSQL does not respond on @n",
-    "To let Pacemaker start PostgreSQL, run on @c:", AGAIN)
+    "To let Pacemaker start PostgreSQL, run on @c:", AGAIN, ADVICE(NO_LOSS))
 ROW(READY_WRITABLE, STAY, 0, "@n is not known to be a standby, and may already accept writes.", "@n may already accept writes")
 ROW(READY_UNREAD, WAIT, YIELD, "@n is still reading its local WAL.", "@n is still reading its WAL")
 ROW(READY_PAUSED, STAY, 0, "WAL replay is paused on @n, or @n does not report its replay state.", "WAL replay is paused on @n")
@@ -300,14 +293,14 @@ ROW(READY_BEHIND, WAIT, YIELD, "@n still has @s of WAL to replay.", "@n is still
 ROW(READY_CHECKSUM, STAY, 0, "@n has data checksum failures, or does not report their number.", "@n may have corrupt data")
 ROW(READY_UNPINNED, STAY, 0, "The server on @n was not started by the resource agent.", "@n was not started by the resource agent")
 ROW(READY_TEXT_ORDER, STAY, 0, "@n has a different collation version than the last primary, so its indexes would be corrupt.",
-    "@n has a different collation version")
+    "@n has a different collation version", ADVICE(COLLATION))
 ROW(MODULE_MISSING, STAY, 0, "PostgreSQL on @n runs without the server module, so it could confirm a commit that no standby has.",
     "@n runs without the server module",
-    "Fix the cause that 'vouch doctor' shows. Then, to restart PostgreSQL and repeat the promotion, run on @c:")
+    "Fix the cause that 'vouch doctor' shows. Then, to restart PostgreSQL and repeat the promotion, run on @c:", ADVICE(NO_LOSS))
 ROW(DATA_MISSING, STAY, 0, "Files are missing from the data directory of @n.", "files are missing on @n",
-    "Start a node that has all its files. To see what is missing, run on @c:", "vouch doctor")
+    "Start a node that has all its files. To see what is missing, run on @c:", "vouch doctor", ADVICE(NO_LOSS))
 ROW(DATA_UNCHECKED, WAIT, YIELD, "vouch could not check whether the data directory of @n is complete.", "the files of @n could not be checked",
-    "Fix the cause that the system log shows. Then run on @c:", AGAIN)
+    "Fix the cause that the system log shows. Then run on @c:", AGAIN, ADVICE(NO_LOSS))
 #undef MAY_WRITE
 #undef AGAIN
 /* clang-format on */

@@ -10,7 +10,8 @@
 
 #include <json-c/json.h>
 
-#include "summary/advice.h"
+#include "common/operator_decisions.h"
+#include "kernel/facts/facts.h"
 
 enum {
 	VOUCH_SENTENCE_SIZE = 384,
@@ -58,8 +59,6 @@ struct vouch_summary {
 	/* The first two sentences are printed on one line. */
 	int has_long_first_line;
 	struct vouch_command command;
-	struct vouch_move move; /* of the search, if the command makes one */
-	int expects_primary;	/* the search predicts one after the command */
 	/* Further problems, to be fixed afterwards. */
 	uint32_t also_count;
 	struct vouch_sentence also[VOUCH_SUMMARY_ALSO];

@@ -7,12 +7,15 @@
 #include "records/authority/veto_records.h"
 
 enum vouch_advice {
-	VOUCH_ADVICE_REMEDY,	     /* the search finds the advice */
+	VOUCH_ADVICE_REMEDY,	     /* the smallest change that permits */
 	VOUCH_ADVICE_HAS_PRIMARY,    /* the node must not be stopped */
 	VOUCH_ADVICE_AWAIT_FENCING,  /* wait, and accept no loss */
 	VOUCH_ADVICE_DOUBTED_DEVICE, /* the exit reason names the device */
-	VOUCH_ADVICE_NO_LOSS,	/* more than the newest commits may be lost */
-	VOUCH_ADVICE_TWO_SIDES, /* an operator must choose a side */
+	VOUCH_ADVICE_COLLATION,	     /* text_order=accept comes first */
+	VOUCH_ADVICE_NO_LOSS,	     /* an accepted loss would not help */
+	VOUCH_ADVICE_MAY_LACK,	     /* an accepted loss may help */
+	VOUCH_ADVICE_DIVERGED,	     /* ... whichever rule has found that */
+	VOUCH_ADVICE_TWO_SIDES,	     /* ... once a side has been chosen */
 };
 
 struct vouch_refused_reason {
@@ -23,7 +26,7 @@ struct vouch_refused_reason {
 	int beside;
 	const char *cause; /* a sentence of at most 20 words */
 	const char *brief; /* the same for the 127 bytes of crm_mon */
-	/* What to do if the search finds no plan. Both may be NULL. */
+	/* What to do if no small change would help. Both may be NULL. */
 	const char *fix, *command;
 	const char *remark; /* precedes any advice; may be NULL */
 	enum vouch_advice advice;

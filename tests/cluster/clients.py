@@ -34,7 +34,7 @@ def install(*lists: str) -> None:
 
 
 def install_drivers() -> None:
-    install("packages-drivers", "packages-exporter")
+    install("packages-drivers")
     subprocess.run(["env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "GOCACHE=%sgo" % BUILT, "go", "build", "-o", BUILT + "pgx",
                     SOURCES + "client.go"], check=True)
     if not os.path.exists(BUILT + "node_modules/pg"):

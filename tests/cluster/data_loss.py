@@ -83,8 +83,7 @@ def goes_on(report: Report, it: Lab, lost: str) -> str:
     done = sign(it, node, command, lost, REASON)
     if done.returncode != 0:
         raise Failed(done.stdout)
-    report.check("the command repeats the bound, without a term of the proof",
-                 BOUND.search(done.stdout) and not re.search(r"P6-|epoch|grant", done.stdout.partition("the name of the lost")[0]), done.stdout)
+    report.check("the command repeats the bound and names P6-S1", BOUND.search(done.stdout) and "P6-S1" in done.stdout, done.stdout)
     report.check("%s writes by what the refusal printed" % node,
                  it.sql(node, "insert into acked values (0, txid_current()) returning 1") == "1")
     return node

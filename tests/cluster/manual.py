@@ -76,7 +76,7 @@ def command(page: str, heading: str, beginning: str) -> str:
 
 def troubles(doctor: str) -> list[str]:
     """The checks that need attention, in the output of `vouch doctor`."""
-    if not re.search(r"^(All \d+ checks passed|\d+ of \d+ checks (need|could)|None of the \d+ checks)", doctor, re.M):
+    if not re.search(r"^(All \d+ checks passed|\d+ of \d+ checks need|None of the \d+ checks)", doctor, re.M):
         raise Failed("vouch doctor ran no checks: " + doctor)
     return [line for line in doctor.splitlines() if line.startswith(("- ", "bad ", "unknown "))]
 

@@ -20,7 +20,7 @@ def without_primary(c):
     c.it.sql("n1", DUMP)
     c.it.run("power", "off", "n1")
     c.until("n1 is not fenced", lambda: "n1" in c.sh("n2", "stonith_admin --history n1", check=False).stdout)
-    c.fixes("No primary", "vouch password", STATUS)
+    c.fixes("rejects the replication role", "vouch password", STATUS)
     c.report.check("advised: a standby is the primary, and TLS is off again",
                    c.it.promoted() in ("n2", "n3") and c.it.becomes(lambda: c.it.sql("n2", "SHOW ssl") == "off"))
 

@@ -83,6 +83,16 @@ def subscription(c):
         c.note(line, "fixed")
 
 
+def unreachable_server(c):
+    """The test of the connection must fail while the port is blocked, and succeed afterwards."""
+    c.it.run("drop", "n3", "--port", "5432", "--peer", "n2")
+    try:
+        line = c.advice("n2", DOCTOR, "To test the connection", "psql")
+    finally:
+        c.it.run("heal")
+    c.shows("", "", r"\(1 row\)", "cat <<'END'\nrun: %s\nEND" % line)
+
+
 def slow_databases(c):
     """Each connection takes a second, and vouch doctor connects to each database."""
     words, names = "could not check for writers", ["slow%d" % number for number in range(8)]
@@ -158,7 +168,7 @@ def switchover(c):
     c.note(line, "fixed")
 
 
-CASES = (pointers, missing_files, missing_locale, outdated_indexes, former_slot, slow_databases, locked_catalog,
+CASES = (pointers, missing_files, missing_locale, outdated_indexes, former_slot, unreachable_server, slow_databases, locked_catalog,
          full_disk, unreadable_records, competing_service, no_machine_id, stopped_pacemaker, switchover, archiver, subscription,
          locked_database)
 

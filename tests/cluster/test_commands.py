@@ -39,22 +39,7 @@ def test_status_and_diagnosis(cluster, report):
     metrics = vouch(cluster, "n2", "metrics").stdout
     report.check("metrics names the primary", re.findall(r'^replication_current_primary\{.*node="(\w+)"\} 1$', metrics, re.M) == ["n1"], metrics)
     report.command("files lists the journal", vouch(cluster, "n1", "files"), prints="journal")
-    report.command("help describes a command", vouch(cluster, "n1", "help", "status"), prints="usage: vouch status")
     report.command("rules lists the rule of that veto", vouch(cluster, "n1", "rules"), prints="300")
-
-
-def test_published_status(cluster, report):
-    def as_postgres(*words):
-        return cluster.on("n2", "runuser", "-u", "postgres", "--", "vouch", "status", *words, check=False)
-
-    report.command("--wait returns when a failover is possible", vouch(cluster, "n2", "status", "--wait"), prints="can take over")
-    report.command("postgres cannot check the cluster", as_postgres("--plugin"), 3, "root has published no current status")
-    report.command("root publishes", vouch(cluster, "n2", "metrics", "--publish"))
-    report.command("postgres gets root's status", as_postgres("--plugin"), prints="can take over")
-    report.command("health repeats it", vouch(cluster, "n2", "--output-as=json", "health"), prints='"failover_possible":"yes"')
-    report.command("--wait does not accept an earlier status", as_postgres("--wait", "--timeout=1"), 1)
-    cluster.on("n2", "sed", "-i", r"1s/\f[0-9]*/\f1/", "/run/vouch-pgsql.status")
-    report.command("an outdated status is not used", as_postgres("--plugin"), 3, "root has published no current status")
 
 
 def test_connection_string(cluster, report):

@@ -58,7 +58,7 @@ def five(report):
         report.check("five nodes: k = 2 of four", seen["in_force"]["k"] == 2 and len(seen["in_force"]["members"]) == 4,
                      seen)
         report.check("five nodes: any two may be lost, and vouch says so",
-                     seen["survives_by_contract"] == 2 and it.becomes(lambda: show(it, "n1")["survives_now"] == 2), seen)
+                     seen["survives_by_contract"] == 2 and seen["survives_now"] == 2, seen)
         fencing_off(report, it)
         it.run("workload", "start")
         it.wait_for("writes are acknowledged", lambda: rows(it, "n1") > 200, 60)

@@ -127,7 +127,7 @@ def former_primary(report):
         third = ({"n2", "n3"} - {second}).pop()
         it.wait_for("%s follows %s" % (third, second), lambda: it.streaming(second))
         time.sleep(3)
-        status = it.on(second, "vouch", "status", "--proof", "--wait", "--timeout=50", check=False).stdout
+        status = it.on(second, "vouch", "status", "--proof").stdout
         report.check("former primary: status says that the next loss is survived", "in the current state: a failure of" in status, status)
         it.run("power", "off", second)
         it.run("wait", "promoted", "--not", second, check=False)

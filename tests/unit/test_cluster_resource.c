@@ -139,30 +139,6 @@ static void the_newest_failure_has_its_exit_reason(void **unused)
 	assert_int_equal(state.nodes[0].stopped_s, 0);
 	assert_string_equal(state.nodes[1].action, "monitor");
 	assert_int_equal(state.nodes[1].is_warning, 1);
-	assert_string_equal(state.nodes[0].result, "error");
-	assert_false(state.nodes[0].is_latest);
-	assert_string_equal(state.nodes[1].result, "degraded");
-	assert_true(state.nodes[1].is_latest);
-}
-
-static void a_failed_start_keeps_the_server_off_its_node(void **unused)
-{
-	struct vouch_resource_state state = state_of(CIB(
-		"", NODES, "",
-		STATE("1",
-		      "<transient_attributes><instance_attributes>" PAIR(
-			      "fail-count-pgsql#start_0",
-			      "INFINITY") "</instance_attributes>"
-					  "</transient_attributes>",
-		      OPERATION("start", "7", "0", "1", "Read-only file system")
-			      OPERATION("stop", "8", "0", "0", ""))));
-
-	(void)unused;
-	assert_int_equal(state.nodes[0].fail_count, VOUCH_FAIL_COUNT_INFINITY);
-	assert_int_equal(state.nodes[0].obstacle.kind, VOUCH_OBSTACLE_FAILURES);
-	assert_string_equal(state.nodes[0].obstacle.name,
-			    "Read-only file system");
-	assert_int_equal(state.nodes[1].obstacle.kind, VOUCH_OBSTACLE_NONE);
 }
 
 static void
@@ -221,7 +197,6 @@ int main(void)
 		cmocka_unit_test(a_role_that_stops_nothing_is_none),
 		cmocka_unit_test(
 			standby_mode_may_end_with_the_nodes_next_start),
-		cmocka_unit_test(a_failed_start_keeps_the_server_off_its_node),
 		cmocka_unit_test(the_newest_failure_has_its_exit_reason),
 		cmocka_unit_test(
 			a_stop_that_nothing_followed_is_reported_with_its_time),

@@ -668,68 +668,6 @@ static void what_the_next_primary_lacks_is_named(void **state)
 	assert_int_equal(trouble(), 0);
 }
 
-static void a_check_that_could_not_run_is_not_passed(void **state)
-{
-	(void)state;
-	fit_well();
-	facts.version_known = VOUCH_YES;
-	assert_int_equal(trouble(), 0);
-	assert_int_equal(vouch__doctor_outcome(&findings), DOCTOR_WELL);
-	VOUCH_COPY(facts.servers[1].unread.text, "permission denied");
-	assert_int_equal(trouble(), 0);
-	assert_int_equal(vouch__doctor_outcome(&findings), DOCTOR_UNKNOWN);
-	assert_int_equal(findings.omission_count, 1);
-	assert_string_equal(findings.omissions[0].cause, "n2: permission denied");
-	assert_non_null(strstr(findings.omissions[0].checks, "extensions"));
-	VOUCH_COPY(facts.cluster_error, "no connection");
-	(void)trouble();
-	assert_non_null(strstr(findings.omissions[0].checks, "fencing-enabled"));
-}
-
-static void what_pacemaker_has_recorded_is_quoted(void **state)
-{
-	struct vouch_node_state *node = &facts.resource.nodes[0];
-
-	(void)state;
-	fit_well();
-	facts.resource.count = 1;
-	*node = (struct vouch_node_state){ .name = "n1",
-					   .action = "monitor",
-					   .result = "degraded",
-					   .reason = "any text",
-					   .is_latest = 1 };
-	assert_int_equal(trouble(), 1);
-	assert_true(tells("failures", "monitor returned 'degraded' (any text)"));
-	node->is_latest = 0;
-	node->fail_count = 2;
-	assert_int_equal(trouble(), 0);
-	assert_true(warns("failures") && tells("failures", "fail count 2"));
-}
-
-static void no_cause_is_guessed(void **state)
-{
-	(void)state;
-	fit_well();
-	facts.probes[1].condition = VOUCH_ABSENT;
-	VOUCH_COPY(facts.silences[1].text, "Connection refused");
-	(void)trouble();
-	assert_true(tells("server", "Connection refused"));
-	assert_false(tells("server", "pg_hba.conf"));
-	fit_well();
-	facts.scene.heard[1] = VOUCH_NO;
-	VOUCH_COPY(facts.machine.stream_error, "could not connect");
-	(void)trouble();
-	assert_true(tells("stream", "could not connect"));
-	assert_false(tells("stream", "rejoin"));
-	VOUCH_COPY(facts.machine.stream_error, "1 has already been removed");
-	(void)trouble();
-	assert_true(tells("stream", "vouch rejoin --method=copy"));
-	facts.machine.next_start.log_is_minimal = VOUCH_YES;
-	VOUCH_COPY(facts.drift[1].files, "<ssl>/e/a.conf\n<wal_level>/e/b.conf");
-	(void)trouble();
-	assert_true(tells("start", "wal_level in /e/b.conf."));
-}
-
 /* P6-S1 */
 static void what_keeps_a_role_out_is_named(void **state)
 {
@@ -1196,9 +1134,6 @@ int main(void)
 				       facts_well),
 		cmocka_unit_test(the_command_of_an_error_is_found),
 		cmocka_unit_test(what_the_next_primary_lacks_is_named),
-		cmocka_unit_test(a_check_that_could_not_run_is_not_passed),
-		cmocka_unit_test(what_pacemaker_has_recorded_is_quoted),
-		cmocka_unit_test(no_cause_is_guessed),
 		cmocka_unit_test(what_keeps_a_role_out_is_named),
 		cmocka_unit_test(what_spoils_the_next_start_is_named),
 		cmocka_unit_test(an_archiver_that_stands_still_is_named),

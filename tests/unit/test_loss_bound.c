@@ -59,7 +59,6 @@ static int setup(void **state)
 	case_read("asynchronous");
 	fenced_set(FENCED);
 	times = (struct vouch_loss_times){ .here = N2,
-					   .member_count = 3,
 					   .now_ms = FENCED + HOUR,
 					   .origin_ms = 9 * HOUR,
 					   .committed_ms = FENCED - 2750 };
@@ -84,15 +83,6 @@ static void says(uint32_t place, const char *text)
 
 	vouch__loss_bound_describe(&loss, &words);
 	assert_string_equal(words.sentences[place].text, text);
-}
-
-static void n1_declare(int64_t at)
-{
-	evidence.fencing.entries[0].state = VOUCH_FENCING_FAILED;
-	evidence.assertions[0] =
-		(struct vouch_assertion){ N1, 1, "root", "off" };
-	evidence.assertion_count = 1;
-	times.declared_ms[N1] = (uint64_t)at;
 }
 
 static void a_stalled_standby(void **state)
@@ -157,52 +147,14 @@ static void no_bound_while_the_primary_may_write(void **state)
 		"writing.");
 	assert_false(
 		vouch__loss_end_note(&evidence, &verdict, FENCED, &times.seen));
-	/* An assertion that comes with the request has no earlier time. */
-	n1_declare(0);
+	/* An operator override asserts that the node is off, but not since
+	 * when. */
+	evidence.assertions[0] =
+		(struct vouch_assertion){ N1, 1, "root", "off" };
+	evidence.assertion_count = 1;
 	assert_int_equal(bound(), 3603);
 	assert_false(
 		vouch__loss_end_note(&evidence, &verdict, FENCED, &times.seen));
-}
-
-static void the_bound_ends_at_the_declaration(void **state)
-{
-	(void)state;
-	times.seen.clocks[N3] = reading(FENCED - 20000, 0);
-	n1_declare(FENCED + 50000);
-	assert_int_equal(bound(), 53);
-	times.now_ms += HOUR;
-	assert_int_equal(bound(), 53);
-	/* The override was revoked, and then repeated. */
-	evidence.assertion_count = 0;
-	assert_int_equal(bound(), 0);
-	n1_declare(FENCED + 90000);
-	assert_int_equal(bound(), 93);
-}
-
-static void a_doubtful_declaration_ends_no_bound(void **state)
-{
-	(void)state;
-	/* The operator may have used n3, whose clock is unknown, or behind. */
-	n1_declare(FENCED + 50000);
-	assert_int_equal(bound(), 3603);
-	times.seen.clocks[N3] = reading(FENCED - 20000, -30000);
-	assert_int_equal(bound(), 83);
-	/* n1 was seen to accept writes after the declaration. */
-	times.seen.last = sighting(FENCED + 85000, END + 8);
-	assert_int_equal(bound(), 3603);
-}
-
-static void the_bound_ends_at_a_confirmation_to_pacemaker(void **state)
-{
-	(void)state;
-	evidence.fencing.entries[0].executor = VOUCH_EXECUTOR_HUMAN;
-	fenced_set(FENCED + 50000);
-	assert_int_equal(bound(), 53);
-	/* A later override corrects the confirmation. */
-	n1_declare(FENCED + 90000);
-	evidence.fencing.entries[0].state = VOUCH_FENCING_SUCCEEDED;
-	times.seen.clocks[N3] = reading(FENCED - 20000, 0);
-	assert_int_equal(bound(), 93);
 }
 
 static void the_first_proof_of_the_end_stays(void **state)
@@ -240,8 +192,7 @@ static int64_t dice(int64_t from, int64_t to)
 }
 
 /* n2's clock is right. n1's and n3's are off, n1's drifts, questions take their
- * time, and either n2 or n3 timed the fencing or the
- * declaration. */
+ * time, and either n2 or n3 timed the fencing. */
 static void it_holds_under_random_clocks(void **state)
 {
 	(void)state;
@@ -263,8 +214,6 @@ static void it_holds_under_random_clocks(void **state)
 			(uint64_t)(commit + n1 +
 				   (commit - seen) * dice(-990, 990) / 1000000);
 		fenced_set(FENCED + n3 * dice(0, 1));
-		if (i >= 2500)
-			n1_declare(FENCED + n3 * dice(0, 1));
 		assert_in_range(bound(), 1, (FENCED - commit) / 1000 + 8);
 		assert_true(loss.complete_ms <= (uint64_t)first_lost);
 		assert_true(loss.complete_ms + loss.at_most_ms >= FENCED);
@@ -300,9 +249,6 @@ int main(void)
 		TEST(a_restarted_standby_has_only_sightings),
 		TEST(clocks_are_compared_or_there_is_no_bound),
 		TEST(no_bound_while_the_primary_may_write),
-		TEST(the_bound_ends_at_the_declaration),
-		TEST(a_doubtful_declaration_ends_no_bound),
-		TEST(the_bound_ends_at_a_confirmation_to_pacemaker),
 		TEST(the_first_proof_of_the_end_stays),
 		TEST(a_further_standby_is_named),
 		TEST(it_holds_under_random_clocks),

@@ -1018,32 +1018,6 @@ static void the_reason_of_a_failed_start_comes_first(void **state)
 	assert_false(vouch__pg_end_reason_find(nothing, line, sizeof(line)));
 }
 
-static void a_bad_setting_is_reported_with_its_file(void **state)
-{
-	char text[] = "LOG:  syntax error in file \"/e/conf.d/a.conf\" line 1\n"
-		      "FATAL:  configuration file \"/e/b.conf\" contains errors\n";
-	char line[200];
-
-	(void)state;
-	assert_true(vouch__pg_end_reason_find(text, line, sizeof(line)));
-	assert_non_null(strstr(line, "\"/e/conf.d/a.conf\" line 1; configuration"));
-}
-
-static void only_the_newest_error_of_the_stream_is_quoted(void **state)
-{
-#define ERRORS \
-	"FATAL:  could not receive data from WAL stream: timeout\n" \
-	"FATAL:  could not connect to the primary server: refused\n" \
-	"FATAL:  password authentication failed for user \"app\"\n"
-	char line[VOUCH_TEXT_SIZE];
-
-	(void)state;
-	vouch__pg_stream_error_find(ERRORS, line);
-	assert_string_equal(line, "could not connect to the primary server: refused");
-	vouch__pg_stream_error_find(ERRORS "LOG:  started streaming WAL\n", line);
-	assert_string_equal(line, "");
-}
-
 static struct vouch_local local;
 
 static void only_a_complete_report_shows_an_active_module(void **state)
@@ -1171,8 +1145,6 @@ int main(void)
 		cmocka_unit_test(arguments_are_taken_as_the_server_takes_them),
 		cmocka_unit_test(a_command_line_that_cannot_be_read_is_unknown),
 		cmocka_unit_test(the_reason_of_a_failed_start_comes_first),
-		cmocka_unit_test(a_bad_setting_is_reported_with_its_file),
-		cmocka_unit_test(only_the_newest_error_of_the_stream_is_quoted),
 		cmocka_unit_test(only_a_complete_report_shows_an_active_module),
 		cmocka_unit_test(streams_are_read),
 		cmocka_unit_test(all_tablespaces_are_read_from_their_record),

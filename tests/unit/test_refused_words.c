@@ -301,13 +301,17 @@ static void file_check(int rewrite)
 static void assertion_check(const char *name)
 {
 	static struct vouch_summary summary;
+	struct vouch_refused refused = { .evidence = &evidence,
+					 .verdict = &verdict,
+					 .remedies = &remedies,
+					 .summary = &summary };
 
 	if (case_decide(name))
-		vouch__refused_summarize(&evidence, &verdict, &remedies,
-					 &summary);
-	if (summary.count == 0 ||
-	    !strstr(summary.sentences[summary.count - 1].text,
-		    "power n1 off by hand") ||
+		VOUCH_EACH (set, remedies.sets, remedies.count)
+			if (set->count == 1 &&
+			    set->changes[0].kind == VOUCH_CHANGE_CONFIRM)
+				vouch__refused_steps(&refused, set);
+	if (!strstr(summary.sentences[0].text, "sure that n1 is powered off") ||
 	    !strstr(summary.command.text, "assert-down n1"))
 		wrong(name, "no warning", summary.command.text);
 }

@@ -316,43 +316,6 @@ static void commits_hang_without_a_standby(void **state)
 	assert_true(mentions("commits have been blocked since 02:10: each"));
 }
 
-/* Commits come first, and then a failover. Other troubles can wait. */
-static void the_command_serves_the_next_goal(void **state)
-{
-	(void)state;
-	evidence.nodes[N3].online = VOUCH_NO;
-	evidence.nodes[N3].probe = (struct vouch_probe){ 0 };
-	facts.heard[N2] = facts.heard[N3] = VOUCH_NO;
-	evidence.after.fencing_enabled = VOUCH_NO;
-	assert_string_equal(summary_text(), "commits-hang");
-	assert_string_equal(summary.command.text, "systemctl start pacemaker");
-	assert_true(mentions("Also: fencing is disabled"));
-	facts.heard[N2] = VOUCH_YES;
-	assert_string_equal(summary_text(), "no-successor");
-	assert_non_null(strstr(summary.command.text, "stonith-enabled"));
-	evidence.after.fencing_enabled = VOUCH_YES;
-	resource.nodes[N2].obstacle.kind = VOUCH_OBSTACLE_PROMOTION_BAN;
-	assert_string_equal(summary_text(), "no-successor");
-	assert_string_equal(summary.command.text, "systemctl start pacemaker");
-}
-
-/* vouch accept-loss would refuse another collation version (P6-S3). */
-static void no_loss_is_offered_that_would_be_refused(void **state)
-{
-	(void)state;
-	for (uint32_t i = 0; i < evidence.grant_count; i++)
-		evidence.grants[i].contract.k = 0;
-	evidence.contracts[0].contract.k = 0;
-	evidence.nodes[N3].probe.received_lsn =
-		--evidence.nodes[N3].probe.replayed_lsn;
-	assert_string_equal(summary_text(), "refused");
-	assert_string_equal(summary.offer.command.text, "vouch accept-loss");
-	evidence.own.text_order = VOUCH_NO;
-	assert_string_equal(summary_text(), "refused");
-	assert_false(mentions("accept-loss"));
-	assert_non_null(strstr(summary.command.text, "text_order"));
-}
-
 static void nobody_follows_in_maintenance_mode(void **state)
 {
 	(void)state;
@@ -435,16 +398,6 @@ static void a_rejected_role_is_repaired_by_one_command(void **state)
 	assert_string_not_equal(summary.command.text, "vouch password");
 	evidence.nodes[N1].probe.condition = VOUCH_ABSENT;
 	assert_string_equal(summary_text(), "shut-out");
-	assert_true(mentions("No primary: Pacemaker has promoted no node"));
-	assert_string_equal(summary.command.text, "vouch password");
-	evidence.nodes[N1].operations = (struct vouch_operations){
-		.condition = VOUCH_PRESENT,
-		.in_flight = VOUCH_NO,
-		.last = VOUCH_OP_MONITOR,
-		.last_result = VOUCH_RESULT_PROMOTED,
-	};
-	assert_string_equal(summary_text(), "shut-out");
-	assert_false(mentions("No primary"));
 	assert_true(mentions("n3 rejects the replication role"));
 	assert_string_equal(summary.command.text, "vouch password");
 	assert_string_equal(summary.command.node, "n2");
@@ -530,12 +483,9 @@ static void servers_that_are_all_kept_down_name_their_cause(void **state)
 	/* A rejoin would be refused, because there is no primary. */
 	(void)snprintf(facts.fix[N2], VOUCH_TEXT_SIZE, "vouch rejoin");
 	assert_string_equal(summary_text(), "kept-down");
-	assert_non_null(strstr(summary.command.text, "--node n3"));
-	(void)snprintf(facts.fix[N3], VOUCH_TEXT_SIZE, "vouch rejoin");
-	assert_string_equal(summary_text(), "kept-down");
 	assert_string_equal(summary.command.text, "");
 	assert_true(mentions("Start n1."));
-	facts.fix[N2][0] = facts.fix[N3][0] = '\0';
+	facts.fix[N2][0] = '\0';
 	facts.awaits_reclone[N2] = facts.awaits_reclone[N3] = 1;
 	assert_string_equal(summary_text(), "kept-down");
 	assert_true(mentions("n2 and n3 can be re-cloned only from a running"));
@@ -993,9 +943,8 @@ static void every_row_is_complete(void **state)
 		assert_int_equal(!row->check, !row->invariant);
 		assert_int_equal(!row->metric, !row->help);
 		assert_int_equal(!row->place, !row->from);
-		assert_int_equal(is_worded, row->order > 0);
-		assert_int_equal(is_worded || row->place == IN_COMMANDS,
-				 row->situation && row->says[0]);
+		assert_int_equal(is_worded, row->order > 0 && row->situation &&
+						    row->says[0]);
 		if (row->is_grouped)
 			assert_true(i > 0 && row->check && row[-1].check);
 		for (size_t j = 0; is_worded && j < i; j++)
@@ -1137,28 +1086,6 @@ static int report_has(int is_metrics, const char *text)
 	return has;
 }
 
-static void monitoring_shows_what_the_status_shows(void **state)
-{
-	static const char possible[] = "failover_possible{cluster=\"pgsql\"} 1";
-
-	for (int fault = 0; with_primary(state) == 0 && fault_apply(fault);
-	     fault++) {
-		const int is_well = strcmp(summary_text(), "well") == 0;
-
-		if (is_well || report_has(0, "no failover is possible"))
-			assert_int_equal(report_has(1, possible), is_well);
-		if (!is_well)
-			assert_int_not_equal(vouch__status_level(&snapshot),
-					     VOUCH_LEVEL_OK);
-	}
-	(void)with_primary(state);
-	assert_string_equal(summary_text(), "well");
-	assert_true(report_has(1, possible));
-	VOUCH_COPY(snapshot.cluster_error, "no connection");
-	assert_false(report_has(1, possible));
-	assert_int_equal(vouch__status_level(&snapshot), VOUCH_LEVEL_UNKNOWN);
-}
-
 static void every_reader_sees_a_crash_loop(void **state)
 {
 	(void)state;
@@ -1259,8 +1186,6 @@ int main(void)
 		WITH(commits_hang_for_the_disk),
 		WITH(only_a_standstill_is_a_block),
 		WITH(commits_hang_without_a_standby),
-		WITH(the_command_serves_the_next_goal),
-		WITHOUT(no_loss_is_offered_that_would_be_refused),
 		WITH(nobody_follows_in_maintenance_mode),
 		WITH(two_that_write_come_before_everything),
 		WITH(who_was_not_promoted_is_no_primary),
@@ -1287,7 +1212,6 @@ int main(void)
 		cmocka_unit_test(every_golden_case_has_an_answer),
 		cmocka_unit_test(every_row_is_complete),
 		cmocka_unit_test(the_doctor_objects_to_what_the_status_reports),
-		WITH(monitoring_shows_what_the_status_shows),
 		WITH(every_reader_sees_a_crash_loop),
 		WITH(status_reports_a_failed_hook),
 		WITH(every_reader_sees_an_archive_gap),

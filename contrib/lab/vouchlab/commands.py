@@ -121,7 +121,6 @@ def build_parser():
                 help="PostgreSQL asks the replication role for a password, which is in a passfile (default: trust)"),
             arg("--data-disk", metavar="SIZE", help="each data directory is on a disk of its own that can be full, as 1G; "
                 "it takes memory (default: on this machine's disk)"),
-            arg("--every-disk", action="store_true", help="with --data-disk: so is each other private directory of a node"),
             arg("--corosync-conf", metavar="FILE", help="this corosync.conf, without a section logging; if it has a quorum device, "
                 "that runs at the address 10.86.0.1, without TLS (default: the lab's own)"),
             arg("--cib", metavar="FILE", help="a <configuration> of Pacemaker with a resource of vouch, in the place of "
@@ -278,8 +277,6 @@ def cmd_up(lab, args):
         raise UsageError("--no-database and --manual-replication exclude each other")
     if args.passwords and (args.manual_replication or args.agent != "ocf:vouch:postgresql"):
         raise UsageError("--passwords is for ocf:vouch:postgresql only")
-    if args.every_disk and not args.data_disk:
-        raise UsageError("--every-disk needs --data-disk")
     if args.data_disk and not re.fullmatch("[1-9][0-9]*[MG]", args.data_disk):
         raise UsageError(f"--data-disk {args.data_disk}: write it as 700M or 1G")
     if args.database_network and (args.second_link or args.ipv6 or args.second_site or args.cib or args.manual_replication
@@ -298,7 +295,6 @@ def cmd_up(lab, args):
         "agent": agent, "server_module": args.server_module,
         "stonith_action": args.stonith_action, "transport": args.transport,
         "passwords": args.passwords, "postgresql": args.postgresql, "data_disk": args.data_disk, "frugal": args.frugal,
-        "every_disk": args.every_disk,
         "unlink_agents": args.unlink_agents,
         "corosync_conf": text_of("--corosync-conf", args.corosync_conf),
         "cib": cib, "resource": own_cib.resource(cib) if cib else "pgsql", "voters": args.voters,

@@ -33,7 +33,6 @@ DEFAULTS = {
     "server_module": None,  # "on" or "off"
     "module_parameters": {},  # server_module, if it differs from the release's default
     "data_disk": None,
-    "every_disk": False,
     "frugal": False,
     "unlink_agents": False,
     "voters": 0,  # so many of the last nodes have no database

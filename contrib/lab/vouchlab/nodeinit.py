@@ -54,7 +54,7 @@ def prepare_disk(lab, node):
     for directory, (mode, user, group) in DISK.items():
         path = disk_path(lab, node, directory)
         os.makedirs(path, exist_ok=True)
-        if (directory == PGDATA or lab.options["every_disk"]) and lab.options["data_disk"]:
+        if directory == PGDATA and lab.options["data_disk"]:
             # The machine has it mounted, not the node: it outlives the node's power.
             mount("vouch-lab", path, "tmpfs", data="size=" + lab.options["data_disk"])
         own(path, mode, user, group)

@@ -11,7 +11,7 @@ import threading
 import time
 
 from . import background, corosync, database, machine, network, nodes, nspawn, pacemaker, patroni, peers, power, provision, server_module
-from .lab import BASE, AlreadyExists
+from .lab import BASE, PGDATA, AlreadyExists
 from .system import LabError, run, wait_for
 
 NEEDED = {
@@ -346,7 +346,7 @@ def take_down(lab):
     network.destroy(lab)
     if lab.exists:
         made = lab.options.get("made_netns_directory")
-        for disk in (nodes.nodeinit.disk_path(lab, node, directory) for node in lab.nodes for directory in nodes.nodeinit.DISK):
+        for disk in (nodes.nodeinit.disk_path(lab, node, PGDATA) for node in lab.nodes):
             if os.path.ismount(disk):
                 run(["umount", "--lazy", disk])
         shutil.rmtree(lab.dir)

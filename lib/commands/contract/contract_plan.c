@@ -349,7 +349,7 @@ static void recovery_warn(const struct contract_setting *it, FILE *plan)
 			plan,
 			"Warning: on-fail of the promote operation is %s, not "
 			"block.\n"
-			"Pacemaker would retry a vetoed promotion. To "
+			"Pacemaker would retry a vetoed promotion (P6-F3). To "
 			"fix this, run:\n"
 			"    pcs resource update %s op promote on-fail=block\n",
 			recovery->promote_on_fail[0] ? recovery->promote_on_fail

@@ -486,7 +486,6 @@ static enum vouch_error_code root_files_remove(void *data,
 		{ VOUCH_STATEDIR "/", ".started" },
 		{ VOUCH_STATEDIR "/", ".upgrade" },
 		{ "/run/vouch-", ".word" },
-		{ "/run/vouch-", ".status" },
 		{ VOUCH_SYSCONFDIR "/", ".service-disabled" },
 		{ "/var/lib/prometheus/node-exporter/vouch-", ".prom" },
 	};

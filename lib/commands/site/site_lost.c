@@ -258,7 +258,7 @@ static enum vouch_error_code recheck(struct site_run *it,
 static enum vouch_error_code confirmation_apply(struct site_run *it)
 {
 	struct vouch_loss *loss = &it->loss;
-	char logged[2 * VOUCH_TEXT_SIZE];
+	char text[2 * VOUCH_TEXT_SIZE];
 
 	VOUCH_TRY(vouch__record_announce(&it->context, &it->error));
 	VOUCH_TRY(recheck(it, loss));
@@ -268,9 +268,9 @@ static enum vouch_error_code confirmation_apply(struct site_run *it)
 				     &it->error));
 	VOUCH_TRY(claim(it, &it->branch, 1));
 	vouch__call_changed(it->call, "The accepted data loss is recorded.");
-	VOUCH_PRINT(logged, "P6-A1a: %s confirms the loss of %s: %s",
+	VOUCH_PRINT(text, "P6-A1a: %s confirms the loss of %s: %s",
 		    loss->signed_by, loss->lost, loss->reason);
-	site_log(logged);
+	site_log(text);
 	return it->view.facts.writable == VOUCH_YES ? VOUCH_OK
 						    : site_arrive(it);
 }

@@ -18,7 +18,6 @@
 #include "commands/members.h"
 #include "commands/progress_wait.h"
 #include "commands/steps.h"
-#include "commands/switchover/known_faults.h"
 #include "engines/engine_admin.h"
 #include "kernel/scratch.h"
 #include "log/log.h"
@@ -46,7 +45,6 @@ struct restart {
 	int lowers; /* a standby needs more of a setting than is configured */
 	int stays;  /* in place, because a switchover would lose something */
 	int is_locked; /* this node is the primary, but answers no query */
-	struct known_faults faults;
 	struct impact impact;
 	struct vouch_error error;
 };
@@ -155,8 +153,6 @@ static enum vouch_error_code promotion_check(struct restart *it, uint32_t i,
 {
 	VOUCH_TRY(authorized_check(&it->context, it->probes, it->wait.deadline,
 				   name_of(it, i), error));
-	VOUCH_TRY(known_faults_promotion_check(&it->faults, it->primary, i,
-					       it->wait.deadline, error));
 	return module_check(&it->context, it->wait.deadline, name_of(it, i),
 			    it->chosen[i], error);
 }
@@ -248,13 +244,6 @@ static enum vouch_error_code cluster_check(struct restart *it)
 			      name_of(it, it->primary));
 	VOUCH_TRY(standbys_await(it));
 	VOUCH_TRY(lockout_refuse(it->call, it->config, it->chosen, &it->error));
-	known_faults_read(&it->faults, &it->context, it->probes, it->chosen,
-			  it->wait.deadline);
-	/* The queries of the checks would wait for that lock too. */
-	if (!it->is_locked)
-		VOUCH_TRY(known_faults_start_check(&it->faults, it->chosen,
-						   it->wait.deadline,
-						   &it->error));
 	if (it->chosen[it->primary] && it->config->member_count == 2 &&
 	    !vouch__probe_is_standby(&it->probes[!it->primary]))
 		VOUCH_TRY(suspension_check(&it->context, it->wait.deadline,

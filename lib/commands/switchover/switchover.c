@@ -13,7 +13,6 @@
 #include "commands/members.h"
 #include "commands/progress_wait.h"
 #include "commands/steps.h"
-#include "commands/switchover/known_faults.h"
 #include "common/hooks.h"
 #include "common/json.h"
 #include "diagnosis/findings/findings.h"
@@ -315,18 +314,6 @@ static enum vouch_error_code witnesses_check(void *state)
 	return vouch__witnesses_check(&it->context, &it->error);
 }
 
-/* vouch restart has made this check, and may have cured a fault since. */
-static enum vouch_error_code faults_check(struct switchover *it)
-{
-	VOUCH_LOCAL(struct known_faults, faults);
-
-	if (it->steps.is_part || it->is_unreached)
-		return VOUCH_OK;
-	known_faults_read(faults, &it->context, it->probes, NULL, it->deadline);
-	return known_faults_promotion_check(faults, it->from_at, it->to_at,
-					    it->deadline, &it->error);
-}
-
 static enum vouch_error_code cluster_check(struct switchover *it)
 {
 	struct vouch_cluster_node node;
@@ -352,7 +339,6 @@ static enum vouch_error_code cluster_check(struct switchover *it)
 				   it->to, &it->error));
 	VOUCH_TRY(module_check(&it->context, it->deadline, it->to, 0,
 			       &it->error));
-	VOUCH_TRY(faults_check(it));
 	/* The simulation would only show an earlier veto, which may still end.
 	 */
 	return is_eligible(&node) ? simulate(it) : VOUCH_OK;

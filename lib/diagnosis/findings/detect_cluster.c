@@ -388,9 +388,9 @@ int detect_failed_fencing(struct detection *it)
 		return NOT_FOUND;
 	say(it, "the last %u attempts to fence %s failed", failed, name);
 	fix(it,
-	    "The fence agent's error is in the output of crm_mon. After the "
-	    "fix, "
-	    "run: %s%s%sstonith_admin --cleanup --history=%s",
+	    "Check the address, credentials and network of the fence device. "
+	    "Then, to clear the failures, run: %s%s%sstonith_admin --cleanup "
+	    "--history=%s",
 	    device[0] ? "crm_resource --cleanup --resource " : "", device,
 	    device[0] ? " && " : "", name);
 	return FOUND;

@@ -35,32 +35,6 @@ int detect_other_settings(struct detection *it)
 	return drift->setting_count > 0;
 }
 
-const char *setting_file(struct detection *it, uint32_t node, const char *name)
-{
-	const char *at;
-
-	VOUCH_PRINT(it->file, "<%s>", name);
-	at = strstr(it->snapshot->drift[node].files, it->file);
-	if (!at)
-		return "postgresql.conf";
-	at += strlen(it->file);
-	VOUCH_PRINT(it->file, "%.*s", (int)strcspn(at, "\n"), at);
-	return it->file;
-}
-
-/* detect_failing_start() has the better message for this node. */
-int detect_invalid_files(struct detection *it)
-{
-	const char *error = it->snapshot->drift[it->node].invalid;
-
-	if (!error[0] ||
-	    (it->node == it->snapshot->here && it->snapshot->start.text[0]))
-		return NOT_FOUND;
-	say(it, "PostgreSQL on %s would fail to restart: %s", it->name, error);
-	fix(it, "Correct that line on %s. Then run: vouch reload", it->name);
-	return FOUND;
-}
-
 int detect_other_rules(struct detection *it)
 {
 	const struct vouch_drift *drift = &it->snapshot->drift[it->node];

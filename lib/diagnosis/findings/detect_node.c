@@ -23,14 +23,11 @@ int detect_rejected_agent(struct detection *it)
 	    "PostgreSQL on %s rejects the login of the resource agent, so the "
 	    "agent can neither start nor promote the server: %s",
 	    config->node, entry->own_refusal);
-	if (strstr(entry->own_refusal, "not permitted to log in"))
-		fix(it, "Run as another superuser: ALTER ROLE %s LOGIN",
-		    config->system_user);
-	else
-		fix(it,
-		    "On %s, add 'local all %s peer' as the first line of "
-		    "pg_hba.conf, and reload.",
-		    config->node, config->system_user);
+	fix(it,
+	    "On %s, add 'local all %s peer' as the first line of pg_hba.conf, "
+	    "and reload. If the role lacks the LOGIN attribute, run as another "
+	    "superuser: ALTER ROLE %s LOGIN",
+	    config->node, config->system_user, config->system_user);
 	return FOUND;
 }
 
@@ -195,8 +192,8 @@ int detect_few_slots(struct detection *it)
 	    "this node needs a replication slot for each other member, so "
 	    "vouch will start PostgreSQL with %s",
 	    snapshot->start_remark);
-	fix(it, "On every node, set max_replication_slots = 10 in %s.",
-	    setting_file(it, snapshot->here, "max_replication_slots"));
+	fix(it, "On every node, set max_replication_slots = 10 in "
+		"postgresql.conf.");
 	return FOUND;
 }
 
@@ -220,9 +217,10 @@ int detect_few_senders(struct detection *it)
 	if (!snapshot->room.text[0])
 		return NOT_FOUND;
 	say(it, "%s", snapshot->room.text);
-	fix(it, "On every node, set max_wal_senders = %u in %s. Then %s",
+	fix(it,
+	    "On every node, set max_wal_senders = %u in postgresql.conf. Then "
+	    "%s",
 	    snapshot->room_needed,
-	    setting_file(it, snapshot->here, "max_wal_senders"),
 	    is_alone(it->snapshot) ? "restart PostgreSQL on each node."
 				   : "run: vouch restart");
 	return FOUND;
@@ -230,14 +228,10 @@ int detect_few_senders(struct detection *it)
 
 #define WOULD_NOT "PostgreSQL on this node would fail to restart: "
 
-static void setting_fix(struct detection *it, const char *name,
-			const char *value)
+static void setting_fix(struct detection *it, const char *setting)
 {
-	fix(it,
-	    "Correct %s in %s. Or, on %s, run: psql -c \"ALTER SYSTEM SET %s = "
-	    "%s\"",
-	    name, setting_file(it, it->snapshot->here, name),
-	    it->snapshot->config->node, name, value);
+	fix(it, "On %s, run: psql -c \"ALTER SYSTEM SET %s\"",
+	    it->snapshot->config->node, setting);
 }
 
 static void memory_examine(struct detection *it)
@@ -250,7 +244,7 @@ static void memory_examine(struct detection *it)
 			      " MB, but the node has only %" PRIu64
 			      " MB of memory",
 		    next->buffers_mb, next->memory_mb);
-		setting_fix(it, "shared_buffers", "'128MB'");
+		setting_fix(it, "shared_buffers = '128MB'");
 	}
 	if (next->needs_huge_pages == VOUCH_YES &&
 	    next->huge_pages_mb <= next->buffers_mb) {
@@ -259,7 +253,7 @@ static void memory_examine(struct detection *it)
 		    "huge_pages is on, but the node's %" PRIu64
 		    " MB of huge pages are too few for shared_buffers",
 		    next->huge_pages_mb);
-		setting_fix(it, "huge_pages", "try");
+		setting_fix(it, "huge_pages = try");
 	}
 }
 
@@ -272,7 +266,7 @@ int detect_fatal_settings(struct detection *it)
 	if (next->log_is_minimal == VOUCH_YES) {
 		say(it, WOULD_NOT "wal_level is minimal, but standbys need "
 				  "replica or logical");
-		setting_fix(it, "wal_level", "replica");
+		setting_fix(it, "wal_level = replica");
 	}
 	memory_examine(it);
 	if (next->tls_file[0]) {
@@ -316,7 +310,7 @@ int detect_local_listener(struct detection *it)
 	say(it, "after the next restart, other nodes cannot connect to "
 		"PostgreSQL on this node: listen_addresses has no address that "
 		"they can reach");
-	setting_fix(it, "listen_addresses", "'*'");
+	setting_fix(it, "listen_addresses = '*'");
 	return FOUND;
 }
 
@@ -329,10 +323,9 @@ int detect_read_only(struct detection *it)
 	    snapshot->probes[snapshot->here].in_recovery != VOUCH_YES)
 		return NOT_FOUND;
 	say(it,
-	    "default_transaction_read_only is enabled on %s in %s, so clients "
-	    "cannot write after a promotion of this node",
-	    node,
-	    setting_file(it, snapshot->here, "default_transaction_read_only"));
+	    "default_transaction_read_only is enabled on %s, so clients cannot "
+	    "write after a promotion of this node",
+	    node);
 	fix(it,
 	    "On %s, run: psql -c \"ALTER SYSTEM SET "
 	    "default_transaction_read_only = off\" -c \"SELECT "
@@ -360,19 +353,8 @@ static void file_examine(struct detection *it, const char *path,
 int detect_fatal_permissions(struct detection *it)
 {
 	const struct vouch_config *config = it->snapshot->config;
-	const struct vouch_machine *machine = &it->snapshot->machine;
-	const struct vouch_rights *rights = &machine->rights;
+	const struct vouch_rights *rights = &it->snapshot->machine.rights;
 
-	VOUCH_EACH (place, machine->places, machine->place_count) {
-		if (place->write_error == 0 ||
-		    strcmp(place->path, machine->lacking) == 0)
-			continue;
-		say(it, "user %s cannot create a file in %s on %s: %s",
-		    config->system_user, place->path, config->node,
-		    strerror(place->write_error));
-		fix(it, "Fix that error. Then run again: vouch doctor");
-		break;
-	}
 	file_examine(it, rights->unreadable, "read");
 	file_examine(it, rights->unwritable, "write");
 	if (rights->open_key[0]) {
@@ -404,22 +386,6 @@ static void restart_fix(struct detection *it, const char *before)
 		    it->snapshot->config->node);
 }
 
-/* A primary that restarts needs standbys whose agents can reach them. */
-void socket_fix(struct detection *it, uint32_t node)
-{
-	const struct vouch_config *config = it->snapshot->config;
-	const char *name = config->members[node].name;
-
-	if (is_alone(it->snapshot)) {
-		restart_fix(it, "");
-		return;
-	}
-	fix(it, "vouch restart %s", name);
-	for (uint32_t i = 0; i < config->member_count; i++)
-		if (i != node && it->facts->reports[i].lacks_socket)
-			fix(it, "vouch restart");
-}
-
 int detect_missing_socket(struct detection *it)
 {
 	const struct vouch_config *config = it->snapshot->config;
@@ -430,7 +396,7 @@ int detect_missing_socket(struct detection *it)
 	    "the socket of PostgreSQL on %s is missing from %s, so the "
 	    "resource agent can neither monitor nor promote the server",
 	    config->node, config->socket_dir);
-	socket_fix(it, it->snapshot->here);
+	restart_fix(it, "");
 	return FOUND;
 }
 
@@ -525,8 +491,6 @@ int detect_missing_preload(struct detection *it)
 {
 	const struct vouch_machine *machine = &it->snapshot->machine;
 	const char *node = it->snapshot->config->node;
-	const uint32_t here = it->snapshot->here;
-	char shared[VOUCH_TEXT_SIZE];
 
 	if (!machine->preloaded[0])
 		return NOT_FOUND;
@@ -534,13 +498,11 @@ int detect_missing_preload(struct detection *it)
 	    "PostgreSQL on %s would fail to restart, or would reject every "
 	    "session, because preloaded libraries are missing: %s",
 	    node, machine->preloaded);
-	VOUCH_PRINT(shared, "%s",
-		    setting_file(it, here, "shared_preload_libraries"));
 	fix(it,
 	    "Install the packages of these libraries on %s. Alternatively, "
-	    "remove them from shared_preload_libraries in %s, or from "
-	    "session_preload_libraries in %s.",
-	    node, shared, setting_file(it, here, "session_preload_libraries"));
+	    "remove the libraries from shared_preload_libraries and "
+	    "session_preload_libraries in postgresql.conf.",
+	    node);
 	return FOUND;
 }
 

@@ -80,68 +80,6 @@ int detect_failed_promotion(struct detection *it)
 	return reported(it);
 }
 
-static int is_quoted(const struct vouch_summary *summary, const char *text)
-{
-	VOUCH_EACH (sentence, summary->sentences, summary->count)
-		if (strstr(sentence->text, text))
-			return 1;
-	return 0;
-}
-
-/* Quotes what Pacemaker has recorded against the resource on that node. */
-static int record_report(struct detection *it, int is_standing)
-{
-	const struct vouch_node_state *state =
-		node_state(it->snapshot, it->name);
-	char text[VOUCH_SENTENCE_SIZE], when[VOUCH_SINCE_SIZE];
-
-	/* detect_failed_promotion() judges a promotion. */
-	if ((!state->result[0] && state->fail_count == 0) ||
-	    is_standing !=
-		    (state->is_latest && strcmp(state->action, "promote") != 0))
-		return NOT_FOUND;
-	snapshot_time_text(state->when_s, when);
-	VOUCH_PRINT(text, "Pacemaker has recorded on %s:", it->name);
-	if (state->result[0])
-		vouch__append(text, sizeof(text), " ", "%s returned '%s'%s%s%s",
-			      state->action, state->result,
-			      when[0] ? " at " : "", when,
-			      state->fail_count > 0 ? "," : "");
-	if (state->fail_count >= VOUCH_FAIL_COUNT_INFINITY)
-		vouch__append(text, sizeof(text), " ", "fail count INFINITY");
-	else if (state->fail_count > 0)
-		vouch__append(text, sizeof(text), " ", "fail count %d",
-			      state->fail_count);
-	if (state->reason[0])
-		vouch__append(text, sizeof(text), " ", "(%s)", state->reason);
-	say(it, "%s", text);
-	if (is_standing && state->is_warning)
-		fix(it,
-		    "Fix that error on %s. The resource agent then clears the "
-		    "record.",
-		    it->name);
-	else
-		fix(it,
-		    "When the cause is fixed, run: crm_resource --cleanup "
-		    "--resource %s --node %s",
-		    it->snapshot->config->name, it->name);
-	vouch__append(text, sizeof(text), "", ".");
-	if (!state->reason[0] ||
-	    !is_quoted(&it->snapshot->summary, state->reason))
-		remark(it, text);
-	return FOUND;
-}
-
-int detect_standing_failure(struct detection *it)
-{
-	return record_report(it, 1);
-}
-
-int detect_past_failure(struct detection *it)
-{
-	return record_report(it, 0);
-}
-
 int detect_unpromotable(struct detection *it)
 {
 	const struct vouch_setup *setup = &it->snapshot->setup;

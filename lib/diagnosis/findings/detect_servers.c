@@ -108,17 +108,6 @@ int detect_no_rewind(struct detection *it)
 	return FOUND;
 }
 
-/* vouch guesses no fix for an error that it only quotes. Another node's doctor
- * can see more of that node. */
-static void error_fix(struct detection *it, int is_complete)
-{
-	if (is_complete || it->node == it->snapshot->here)
-		fix(it, "Fix that error. Then run again: vouch doctor");
-	else
-		fix(it, "To check that node itself, run on %s: vouch doctor",
-		    it->name);
-}
-
 /* If the node names the cause itself, the fix is for that cause. */
 static void silence_report(struct detection *it)
 {
@@ -149,23 +138,44 @@ static void silence_report(struct detection *it)
 		    "Fix the cause on %s. PostgreSQL then starts "
 		    "automatically.",
 		    name);
+	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_STARTING)
+		fix(it,
+		    "That server has not finished its start. For the cause, "
+		    "run "
+		    "on %s: vouch status",
+		    name);
 	else if (snapshot->scene.rejects_role[i] &&
 		 members_primary(config, snapshot->probes) >=
 			 config->member_count)
 		fix(it,
-		    "To repair the role and the password files, run on %s: "
-		    "vouch password",
+		    "An ALTER ROLE, as in a dump, may have changed the role. "
+		    "On %s, run: vouch password",
 		    config->node);
-	else if (strstr(why, "needs this line"))
+	else if (snapshot->scene.rejects_role[i])
+		fix(it,
+		    "The primary accepts this login, so %s has yet to replay "
+		    "a change of the role. Check its replication.",
+		    name);
+	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
+		 strstr(why, "pg_hba.conf"))
 		fix(it,
 		    "Add that line to pg_hba.conf. Then, on %s, run: runuser "
 		    "-u %s -- psql -c 'select pg_reload_conf()'",
 		    name, config->system_user);
-	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_STARTING)
-		fix(it, "To see its progress, run on %s: vouch status", name);
+	else if (snapshot->scene.refusals[i] == VOUCH_REFUSAL_ENTRY &&
+		 config->passfile[0] && strstr(why, config->passfile))
+		fix(it,
+		    "On every node, write the current password of user %s into "
+		    "%s.",
+		    config->repl_user, config->passfile);
 	else
-		error_fix(it,
-			  snapshot->scene.refusals[i] == VOUCH_REFUSAL_ENTRY);
+		fix(it,
+		    "Check listen_addresses and pg_hba.conf on that node. To "
+		    "test the connection, run on this node: psql 'host=%s "
+		    "port=%u user=%s dbname=%s%s%s' -c 'select 1'",
+		    config->members[i].host, config->members[i].port,
+		    config->repl_user, config->database,
+		    config->passfile[0] ? " passfile=" : "", config->passfile);
 }
 
 int detect_unusable_server(struct detection *it)
@@ -229,54 +239,7 @@ int detect_unusable_server(struct detection *it)
 	}
 	silence_report(it);
 	setup_advise(it);
-	return unless_command_runs(it);
-}
-
-/* A server that vouch cannot query may be the primary, unless Pacemaker knows
- * the role of each server. */
-static int pacemaker_has_no_primary(const struct look *snapshot)
-{
-	const struct vouch_evidence *evidence = &snapshot->evidence;
-
-	VOUCH_EACH (node, evidence->nodes, snapshot->config->member_count)
-		if (node->unclean != VOUCH_NO ||
-		    node->probe.promoting == VOUCH_YES ||
-		    (node->online != VOUCH_NO &&
-		     (node->operations.condition != VOUCH_PRESENT ||
-		      node->operations.in_flight != VOUCH_NO ||
-		      vouch__operations_show_primary(&node->operations))))
-			return 0;
-	return vouch__facts_is_managed(&snapshot->scene) &&
-	       !is_manager_idle(snapshot) && !snapshot->resource.is_waiting &&
-	       !snapshot->resource.role[0] && !snapshot->sites &&
-	       members_primary(snapshot->config, snapshot->probes) ==
-		       snapshot->config->member_count;
-}
-
-int detect_rejected_outage(struct detection *it)
-{
-	return pacemaker_has_no_primary(it->snapshot) &&
-	       (detect_role_is_rejected(it) || detect_shut_out(it));
-}
-
-void rejection_advise(const struct look *snapshot, const char *from,
-		      struct vouch_summary *summary)
-{
-	const struct vouch_facts *facts = &snapshot->scene;
-	const int is_role =
-		memchr(facts->rejects_role, 1, VOUCH_NODES_MAX) != NULL;
-	const char *node = vouch__facts_name(
-		facts,
-		is_role ? facts->here : vouch__facts_last_primary(facts));
-
-	vouch__summary_say(
-		summary, from,
-		is_role ? "To repair the role and the password files, run on "
-			  "%s:"
-			: "Fix that error first. To see how, run on %s:",
-		node);
-	vouch__summary_type(summary, node,
-			    is_role ? "vouch password" : "vouch doctor");
+	return FOUND;
 }
 
 int detect_diverged_and_closed(struct detection *it)
@@ -316,6 +279,16 @@ int detect_diverged_and_open(struct detection *it)
 	return FOUND;
 }
 
+static void time_text(uint64_t seconds, char text[VOUCH_SINCE_SIZE])
+{
+	const time_t at = (time_t)seconds;
+	struct tm local;
+
+	if (!localtime_r(&at, &local) ||
+	    strftime(text, VOUCH_SINCE_SIZE, "%H:%M", &local) == 0)
+		(void)snprintf(text, VOUCH_SINCE_SIZE, "an unknown time");
+}
+
 static void crash_cause(const struct detection *it,
 			char cause[VOUCH_SENTENCE_SIZE])
 {
@@ -335,7 +308,9 @@ static void crash_cause(const struct detection *it,
 			       "The server log reports: %s", crashes->cause);
 	else
 		(void)snprintf(cause, VOUCH_SENTENCE_SIZE,
-			       "vouch found no cause in the server log.");
+			       "vouch found no cause in the server log. Check "
+			       "the kernel log on %s for the OOM killer.",
+			       node);
 }
 
 int detect_crash_loop(struct detection *it)
@@ -346,8 +321,8 @@ int detect_crash_loop(struct detection *it)
 
 	if (!vouch__crashes_loop(crashes, (uint64_t)time(NULL)))
 		return NOT_FOUND;
-	snapshot_time_text(crashes->first_s, first);
-	snapshot_time_text(crashes->last_s, last);
+	time_text(crashes->first_s, first);
+	time_text(crashes->last_s, last);
 	VOUCH_PRINT(loop,
 		    "PostgreSQL on %s is in a crash loop: %" PRIu64
 		    " crashes since %s, the last one at %s.",
@@ -356,10 +331,10 @@ int detect_crash_loop(struct detection *it)
 	remark(it, loop);
 	remark(it, cause);
 	say(it, "%s %s", loop, cause);
-	if (crashes->statement[0] != '\0')
-		fix(it, "Stop the client that sends that statement.");
-	else
-		error_fix(it, 0);
+	fix(it,
+	    "Stop the client that sends the crashing statement. To see the "
+	    "statement, run on %s: vouch status",
+	    it->name);
 	return FOUND;
 }
 
@@ -374,10 +349,10 @@ int detect_waiting_commits(struct detection *it)
 		    ? snapshot->waiting
 		    : "commits are blocked, because too few standbys "
 		      "acknowledge them");
-	fix(it, "Bring a standby back, as vouch status advises. Asynchronous "
-		"replication would unblock commits, but makes a failover "
-		"impossible. To switch to it, run on the primary: vouch "
-		"contract set --k=0");
+	fix(it, "Start the missing standbys, or check vouch status and their "
+		"server logs. Asynchronous replication would unblock commits, "
+		"but makes a failover impossible. To switch to it, run on the "
+		"primary: vouch contract set --k=0");
 	return FOUND;
 }
 
@@ -450,9 +425,6 @@ int detect_broken_archive(struct detection *it)
 int detect_not_streaming(struct detection *it)
 {
 	const char *name = it->name;
-	const char *error = it->node == it->snapshot->here
-				    ? it->snapshot->machine.stream_error
-				    : "";
 
 	if (!is_standby(it->snapshot, it->node) ||
 	    it->facts->parted[it->node] ||
@@ -460,8 +432,8 @@ int detect_not_streaming(struct detection *it)
 		return NOT_FOUND;
 	say(it,
 	    "the standby %s is not streaming from the primary, and "
-	    "acknowledges no commits%s%s",
-	    name, error[0] ? ". Its server log reports: " : "", error);
+	    "acknowledges no commits",
+	    name);
 	if (is_held_back(it->snapshot, it->node)) {
 		fix(it,
 		    "WAL replay is delayed or paused on %s. The standby "
@@ -469,13 +441,10 @@ int detect_not_streaming(struct detection *it)
 		    name);
 		return FOUND;
 	}
-	if (strstr(error, "has already been removed"))
-		fix(it, "On %s, run: vouch rejoin --method=copy", name);
-	else if (!error[0] && it->node == it->snapshot->here)
-		fix(it, "The cause is unknown: vouch found no replication "
-			"error at the end of the server log.");
-	else
-		error_fix(it, 0);
+	fix(it,
+	    "Check the end of the server log on %s. If it reports that a WAL "
+	    "segment has been removed, run on %s: vouch rejoin --method=copy",
+	    name, name);
 	setup_advise(it);
 	return FOUND;
 }
@@ -521,8 +490,9 @@ int detect_site_trouble(struct detection *it)
 	if (site_trouble_describe(view, trouble)) {
 		say(it, "%.*s", (int)strlen(trouble) - 1, trouble);
 		fix(it,
-		    "To see the cause, run on the nodes of site %s: journalctl "
-		    "-t vouch",
+		    "A node that was offline for too long must be re-cloned "
+		    "with vouch rejoin --method=copy. To see the cause, run on "
+		    "the nodes of site %s: journalctl -t vouch",
 		    site_follows(view) ? view->sites.own : view->sites.other);
 		return FOUND;
 	}

@@ -232,7 +232,8 @@ static int is_without(const struct vouch_facts *facts)
 
 int detect_all_stopped(struct detection *it)
 {
-	return it->facts->resource->all_stopped == VOUCH_YES;
+	return is_without(it->facts) &&
+	       it->facts->resource->all_stopped == VOUCH_YES;
 }
 
 int detect_unjoined(struct detection *it)
@@ -263,21 +264,13 @@ int detect_setup_unfinished(struct detection *it)
 /* A replaced CIB vetoes the switch. Only a running server can end that veto. */
 int detect_stopped_for_new_history(struct detection *it)
 {
-	return it->facts->unfinished[0] != '\0' && is_disabled(it->facts) &&
+	return it->facts->unfinished[0] != '\0' && detect_kept_stopped(it) &&
 	       it->facts->evidence->after.condition != VOUCH_CONTRADICTORY;
-}
-
-/* The switch goes on only once Pacemaker has stopped each server. */
-int detect_switch_is_unmanaged(struct detection *it)
-{
-	return detect_stopped_for_new_history(it) &&
-	       vouch__facts_obstacle(it->facts, it->node)->kind ==
-		       VOUCH_OBSTACLE_NODE_MAINTENANCE;
 }
 
 int detect_kept_stopped(struct detection *it)
 {
-	return is_disabled(it->facts) && !detect_stopped_for_new_history(it);
+	return is_without(it->facts) && is_disabled(it->facts);
 }
 
 /* Only the start action on that node finds commits of a manual start. */
@@ -293,18 +286,14 @@ int detect_stopped_without_last(struct detection *it)
 
 int detect_kept_standby(struct detection *it)
 {
-	return strcmp(it->facts->resource->role, "unpromoted") == 0;
+	return is_without(it->facts) &&
+	       strcmp(it->facts->resource->role, "unpromoted") == 0;
 }
 
 int detect_idle_manager(struct detection *it)
 {
-	return it->facts->resource->maintenance == VOUCH_YES;
-}
-
-static int is_permitted(const struct vouch_facts *facts)
-{
-	return facts->candidate.node != VOUCH_NO_NODE &&
-	       facts->candidate.verdict->permitted == 1;
+	return is_without(it->facts) && !detect_unreachable(it) &&
+	       it->facts->resource->maintenance == VOUCH_YES;
 }
 
 static int is_barred(const struct vouch_facts *facts, uint8_t node)
@@ -314,13 +303,14 @@ static int is_barred(const struct vouch_facts *facts, uint8_t node)
 
 int detect_stopped_by_default(struct detection *it)
 {
-	return it->facts->resource->obstacle.kind == VOUCH_OBSTACLE_STOPPED &&
-	       !is_disabled(it->facts);
+	return is_without(it->facts) &&
+	       it->facts->resource->obstacle.kind == VOUCH_OBSTACLE_STOPPED;
 }
 
 int detect_left_alone_without(struct detection *it)
 {
-	return vouch__facts_is_suspended(it->facts);
+	return is_without(it->facts) && !detect_unreachable(it) &&
+	       vouch__facts_is_suspended(it->facts);
 }
 
 /* This node's own verdict may end before rule 850, which is the same for every
@@ -330,7 +320,7 @@ static int is_still_connected(const struct detection *it)
 	VOUCH_LOCAL(struct vouch_verdict, verdict);
 	const struct vouch_facts *facts = it->facts;
 
-	return facts->evidence->resume.order != 0 &&
+	return is_without(facts) && facts->evidence->resume.order != 0 &&
 	       !vouch__resume_rules(facts->evidence, verdict) &&
 	       verdict->findings[0].reason == VOUCH_R_STILL_CONNECTED &&
 	       verdict->findings[0].node == it->node;
@@ -384,11 +374,36 @@ static int has_no_command(const struct vouch_facts *facts, uint8_t node)
 	return facts->awaits_fix[node] && facts->fix[node][0] == '\0';
 }
 
+/* A reinstalled node may be unable to start without a primary. Its failure must
+ * not hide the advice for a server that has data. */
+static int can_wait(const struct vouch_facts *facts, uint8_t node)
+{
+	const struct vouch_evidence *evidence = facts->evidence;
+
+	if (!is_without(facts) ||
+	    evidence->witnesses.nodes[node].journal == VOUCH_YES ||
+	    vouch__facts_obstacle(facts, node)->kind != VOUCH_OBSTACLE_FAILURES)
+		return 0;
+	for (uint8_t i = 0; i < evidence->node_count; i++)
+		if ((evidence->witnesses.nodes[i].journal == VOUCH_YES ||
+		     (vouch__facts_is_reinstalled(facts, node) &&
+		      !vouch__facts_is_reinstalled(facts, i))) &&
+		    evidence->nodes[i].online == VOUCH_YES &&
+		    evidence->nodes[i].probe.condition == VOUCH_ABSENT &&
+		    (is_barred(facts, i) || is_blocked(facts, i) ||
+		     (has_no_command(facts, i) && !facts->awaits_reclone[i])))
+			return 1;
+	return is_reason(facts, VOUCH_R_READY_TEXT_ORDER) ||
+	       (vouch__facts_is_reinstalled(facts, node) &&
+		facts->candidate.node != VOUCH_NO_NODE);
+}
+
 int detect_kept_off(struct detection *it)
 {
 	return vouch__obstacle_stops(
 		       vouch__facts_obstacle(it->facts, it->node)) &&
-	       it->facts->evidence->nodes[it->node].online == VOUCH_YES;
+	       it->facts->evidence->nodes[it->node].online == VOUCH_YES &&
+	       !can_wait(it->facts, it->node);
 }
 
 static uint8_t promoting(const struct vouch_facts *facts)
@@ -406,7 +421,7 @@ static int is_taken_over(const struct vouch_facts *facts,
 	uint8_t next = promoting(facts);
 
 	about->count = 0;
-	if (next == VOUCH_NO_NODE)
+	if (next == VOUCH_NO_NODE || !is_without(facts))
 		return 0;
 	add(about, next);
 	return 1;
@@ -467,7 +482,8 @@ int detect_power_will_be_cut(struct detection *it)
 	const struct vouch_facts *facts = it->facts;
 	uint8_t last = vouch__facts_last_primary(facts);
 
-	return last != VOUCH_NO_NODE && is_quorate(facts) &&
+	return is_without(facts) && last != VOUCH_NO_NODE &&
+	       is_quorate(facts) &&
 	       facts->evidence->after.fencing_enabled == VOUCH_YES &&
 	       facts->evidence->nodes[last].unclean == VOUCH_YES &&
 	       vouch__facts_state(facts, last)->fence_device[0] != '\0' &&
@@ -487,7 +503,7 @@ static int is_without_failed_fencing(const struct vouch_facts *facts)
 	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
 		if (has_failed_fencing(facts, i))
 			return 0;
-	return 1;
+	return is_without(facts);
 }
 
 /* After a failure, a candidate's veto has the better advice. */
@@ -496,8 +512,8 @@ int detect_fencing_may_hang(struct detection *it)
 	const struct vouch_facts *facts = it->facts;
 	const struct vouch_node *node = &facts->evidence->nodes[it->node];
 
-	return is_quorate(facts) && node->unclean == VOUCH_YES &&
-	       node->online == VOUCH_NO &&
+	return is_without(facts) && is_quorate(facts) &&
+	       node->unclean == VOUCH_YES && node->online == VOUCH_NO &&
 	       node->probe.condition == VOUCH_ABSENT &&
 	       !vouch__is_member(&facts->evidence->after, node->cluster_id) &&
 	       (has_failed_fencing(facts, it->node)
@@ -574,7 +590,8 @@ int detect_replaying(struct detection *it)
 {
 	const struct vouch_facts *facts = it->facts;
 
-	return (is_reason(facts, VOUCH_R_READY_BEHIND) ||
+	return is_without(facts) &&
+	       (is_reason(facts, VOUCH_R_READY_BEHIND) ||
 		is_reason(facts, VOUCH_R_READY_UNREAD) ||
 		is_reason(facts, VOUCH_R_INTERSECT_UNREAD) ||
 		is_reason(facts, VOUCH_R_AHEAD_UNREAD)) &&
@@ -685,7 +702,10 @@ int detect_next(struct detection *it)
 
 int detect_still_connected(struct detection *it)
 {
-	return is_permitted(it->facts) && is_still_connected(it) &&
+	const struct vouch_candidate *candidate = &it->facts->candidate;
+
+	return is_still_connected(it) && candidate->node != VOUCH_NO_NODE &&
+	       candidate->verdict->permitted == 1 &&
 	       has_failed_promotion(it->facts->resource);
 }
 
@@ -696,16 +716,21 @@ int detect_permitted_alone(struct detection *it)
 
 int detect_permitted(struct detection *it)
 {
-	add(it->about, it->facts->candidate.node);
-	return is_without(it->facts) && is_permitted(it->facts);
+	const struct vouch_facts *facts = it->facts;
+
+	if (!is_without(facts) || facts->candidate.node == VOUCH_NO_NODE ||
+	    facts->candidate.verdict->permitted != 1)
+		return NOT_FOUND;
+	add(it->about, facts->candidate.node);
+	return FOUND;
 }
 
 static int offers_loss(const struct vouch_candidate *candidate)
 {
 	VOUCH_LOCAL(struct vouch_summary, summary);
 
-	vouch__refused_summarize(candidate->evidence, candidate->verdict,
-				 candidate->remedies, summary);
+	(void)vouch__refused_summarize(candidate->evidence, candidate->verdict,
+				       candidate->remedies, summary);
 	return summary->offer.count > 0;
 }
 
@@ -721,7 +746,7 @@ int detect_another_knows(struct detection *it)
 		if (facts->refusals[i] == VOUCH_REFUSAL_STARTING &&
 		    is_blocked(facts, i))
 			node = i;
-	if (is_permitted(facts) || node == VOUCH_NO_NODE ||
+	if (!is_without(facts) || node == VOUCH_NO_NODE ||
 	    node == facts->here ||
 	    facts->evidence->rows.condition == VOUCH_PRESENT ||
 	    (verdict && verdict->deciding_rule < VOUCH_RULE_ORDER &&
@@ -741,7 +766,7 @@ int detect_promotion_is_missed(struct detection *it)
 	const struct vouch_node *nodes = facts->evidence->nodes;
 	const uint8_t node = facts->candidate.node;
 
-	if (is_permitted(facts) || node == VOUCH_NO_NODE ||
+	if (!is_without(facts) || node == VOUCH_NO_NODE ||
 	    !vouch__facts_is_standby(facts, facts->here) ||
 	    nodes[facts->here].probe.epoch >= nodes[node].probe.epoch)
 		return NOT_FOUND;
@@ -759,14 +784,14 @@ int detect_resource_is_gone(struct detection *it)
 {
 	const struct vouch_facts *facts = it->facts;
 
-	return facts->resource->count > 0 &&
+	return is_without(facts) && facts->resource->count > 0 &&
 	       facts->resource->condition == VOUCH_ABSENT;
 }
 
 /* Pacemaker starts no resource before it has probed every such node. */
 int detect_node_is_awaited(struct detection *it)
 {
-	return it->facts->candidate.node == VOUCH_NO_NODE &&
+	return is_without(it->facts) &&
 	       vouch__facts_state(it->facts, it->node)->only_votes;
 }
 
@@ -779,7 +804,8 @@ int detect_down_alone(struct detection *it)
 int detect_damaged_file(struct detection *it)
 {
 	add(it->about, it->facts->here);
-	return vouch__starts_with(it->facts->fix[it->facts->here], "rm -f ");
+	return is_without(it->facts) &&
+	       vouch__starts_with(it->facts->fix[it->facts->here], "rm -f ");
 }
 
 int detect_silent(struct detection *it)
@@ -981,7 +1007,7 @@ int detect_unreachable(struct detection *it)
 /* This happens if the node cannot resolve its own name. */
 int detect_unreachable_here(struct detection *it)
 {
-	return is_unreached(it->facts, it->about) && !is_permitted(it->facts) &&
+	return is_unreached(it->facts, it->about) &&
 	       it->about->nodes[0] == it->facts->here;
 }
 
@@ -990,7 +1016,8 @@ int detect_all_replay(struct detection *it)
 {
 	const struct vouch_facts *facts = it->facts;
 
-	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+	for (uint8_t i = 0;
+	     is_without(facts) && i < facts->evidence->node_count; i++) {
 		if (facts->evidence->nodes[i].probe.condition ==
 		    VOUCH_PRESENT) {
 			return NOT_FOUND;
@@ -1007,7 +1034,7 @@ int detect_unreported(struct detection *it)
 	const struct vouch_facts *facts = it->facts;
 	const struct vouch_node *nodes = facts->evidence->nodes;
 
-	return !vouch__managed(facts->evidence) &&
+	return is_without(facts) && !vouch__managed(facts->evidence) &&
 	       nodes[facts->here].probe.condition == VOUCH_PRESENT &&
 	       nodes[it->node].probe.condition == VOUCH_ABSENT &&
 	       facts->refusals[it->node] == VOUCH_REFUSAL_STARTING;
@@ -1039,7 +1066,6 @@ static int down_alike(const struct vouch_facts *facts, int without_command,
 		uint8_t first = about->count > 0 ? about->nodes[0] : i;
 
 		if (is_down(facts, i) && !facts->awaits_reclone[i] &&
-		    !(is_without(facts) && needs_primary(facts, i)) &&
 		    facts->refusals[i] != VOUCH_REFUSAL_STARTING &&
 		    has_no_command(facts, i) == without_command &&
 		    strcmp(facts->silence[i], facts->silence[first]) == 0 &&
@@ -1077,46 +1103,31 @@ int detect_reclone_without_primary(struct detection *it)
 	return is_without(it->facts) && reclones_find(it);
 }
 
-static int are_all_kept_down(const struct vouch_facts *facts)
+static int are_all_kept_down(const struct vouch_facts *facts, uint8_t except)
 {
 	for (uint8_t i = 0; i < facts->evidence->node_count; i++)
 		if (facts->evidence->nodes[i].online == VOUCH_YES &&
-		    !facts->awaits_fix[i])
+		    i != except && !facts->awaits_fix[i])
 			return 0;
-	return 1;
+	return is_without(facts);
 }
 
-/* Returns the last primary's node if each other online member needs a primary
- * to start. Otherwise returns NULL. */
-static const struct vouch_node *needed_find(struct detection *it)
+/* `vouch rejoin` needs a primary, so that advice would not work. */
+static int others_need_last(struct detection *it, uint8_t last)
 {
-	const struct vouch_facts *facts = it->facts;
-	const uint8_t last = vouch__facts_last_primary(facts);
-
-	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
-		if (i == last || facts->is_no_member[i] ||
-		    facts->evidence->nodes[i].online != VOUCH_YES)
-			continue;
-		if (!needs_primary(facts, i))
-			return NULL;
-		add(it->about, i);
-	}
-	return it->about->count > 0 && last != VOUCH_NO_NODE
-		       ? &facts->evidence->nodes[last]
-		       : NULL;
+	return last != VOUCH_NO_NODE && are_all_kept_down(it->facts, last) &&
+	       (reclones_find(it) ||
+		(down_alike(it->facts, 0, it->about) &&
+		 vouch__starts_with(it->facts->fix[it->about->nodes[0]],
+				    "vouch rejoin")));
 }
 
 int detect_new_history_offline(struct detection *it)
 {
-	const struct vouch_node *last = needed_find(it);
+	const uint8_t last = vouch__facts_last_primary(it->facts);
 
-	return last && last->online == VOUCH_NO;
-}
-
-int detect_no_data_online(struct detection *it)
-{
-	return detect_new_history_offline(it) &&
-	       vouch__facts_is_reinstalled(it->facts, it->about->nodes[0]);
+	return others_need_last(it, last) &&
+	       it->facts->evidence->nodes[last].online == VOUCH_NO;
 }
 
 /* The last primary was rolled back, or lacks its journal after a reinstall. */
@@ -1125,14 +1136,32 @@ int detect_new_history_lost(struct detection *it)
 	const struct vouch_facts *facts = it->facts;
 	const uint8_t last = vouch__facts_last_primary(facts);
 
-	return needed_find(it) &&
-	       (needs_primary(facts, last) ||
+	return others_need_last(it, last) &&
+	       (strstr(facts->silence[last], "predates the new history") ||
 		(facts->evidence->witnesses.nodes[last].journal != VOUCH_YES &&
 		 vouch__facts_obstacle(facts, last)->kind ==
 			 VOUCH_OBSTACLE_FAILURES));
 }
 
-/* A replaced CIB vetoes the switch too. */
+int detect_no_data_online(struct detection *it)
+{
+	const struct vouch_facts *facts = it->facts;
+	const uint8_t last = vouch__facts_last_primary(facts);
+
+	for (uint8_t i = 0; i < facts->evidence->node_count; i++) {
+		if (facts->is_no_member[i] ||
+		    facts->evidence->nodes[i].online == VOUCH_NO)
+			continue;
+		if (!vouch__facts_is_reinstalled(facts, i))
+			return NOT_FOUND;
+		add(it->about, i);
+	}
+	return it->about->count > 0 && is_without(facts) &&
+	       last != VOUCH_NO_NODE &&
+	       facts->evidence->nodes[last].online == VOUCH_NO;
+}
+
+/* A replaced CIB vetoes the switch too, so that advice comes first. */
 int detect_unfinished_switch(struct detection *it)
 {
 	const struct vouch_facts *facts = it->facts;
@@ -1141,22 +1170,26 @@ int detect_unfinished_switch(struct detection *it)
 		if (facts->is_unfinished[i] && facts->fix[i][0] != '\0' &&
 		    facts->evidence->nodes[i].online == VOUCH_YES)
 			add(it->about, i);
-	return it->about->count > 0 && !is_permitted(facts) &&
+	return it->about->count > 0 && is_without(facts) &&
 	       (facts->candidate.node == VOUCH_NO_NODE ||
 		facts->evidence->after.condition != VOUCH_CONTRADICTORY);
 }
 
 int detect_all_kept_down(struct detection *it)
 {
-	return down_alike(it->facts, 0, it->about) &&
-	       it->facts->awaits_fix[it->about->nodes[0]] &&
-	       are_all_kept_down(it->facts);
+	const struct vouch_facts *facts = it->facts;
+
+	/* The other nodes' advice needs the primary of that switch. */
+	return !detect_unfinished_switch(it) && !detect_new_history_lost(it) &&
+	       down_alike(facts, 0, it->about) &&
+	       facts->awaits_fix[it->about->nodes[0]] &&
+	       are_all_kept_down(facts, VOUCH_NO_NODE);
 }
 
 int detect_all_await_fix(struct detection *it)
 {
 	return down_alike(it->facts, 1, it->about) &&
-	       are_all_kept_down(it->facts);
+	       are_all_kept_down(it->facts, VOUCH_NO_NODE);
 }
 
 /* Asynchronous replication and a missing resource have rows of their own. */

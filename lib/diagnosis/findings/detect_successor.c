@@ -173,8 +173,8 @@ static void setting_examine(struct detection *it, uint32_t i,
 	    "%s",
 	    setting, value, config->members[i].name, config->members[i].name,
 	    consequence);
-	fix(it, "Set %s = %s in %s on %s. Then %s", setting, value,
-	    setting_file(it, i, setting), config->members[i].name,
+	fix(it, "Set %s = %s in postgresql.conf on %s. Then %s", setting, value,
+	    config->members[i].name,
 	    is_alone(it->snapshot) ? "restart PostgreSQL on that node."
 				   : "run: vouch restart");
 }
@@ -208,8 +208,7 @@ int detect_obstructed(struct detection *it)
 
 int detect_unconfirmed(struct detection *it)
 {
-	return (vouch__facts_can_take_over(it->facts, it->node) ||
-		it->facts->evidence->rows.condition != VOUCH_PRESENT) &&
+	return vouch__facts_can_take_over(it->facts, it->node) &&
 	       it->facts->successors[it->node].is_unconfirmed;
 }
 
@@ -225,18 +224,16 @@ int detect_reported_obstacle(struct detection *it)
 		    vouch__starts_with(own, report->obstacle)
 			    ? own
 			    : report->obstacle);
-		if (report->lacks_socket)
-			socket_fix(it, it->node);
-		else
-			fix(it,
-			    "Fix that error on %s. The node repeats its check "
-			    "once a minute.",
-			    name);
+		fix(it,
+		    "Fix that error on %s. The node repeats its check once "
+		    "a minute.",
+		    name);
 	} else if (report->rejected_by[0]) {
-		say(it, "PostgreSQL rejects vouch's login from %s on: %s%s%s",
-		    name, report->rejected_by, report->rejection[0] ? ". " : "",
-		    report->rejection);
-		fix(it, "Fix that error. %s repeats its check once a minute.",
+		say(it, "PostgreSQL rejects vouch's login from %s on: %s", name,
+		    report->rejected_by);
+		fix(it,
+		    "The server log there has the reason. Fix pg_hba.conf "
+		    "or the password. %s repeats its check once a minute.",
 		    name);
 	}
 	return reported(it);

@@ -27,25 +27,14 @@ struct doctor_finding {
 	char mend[DOCTOR_TEXT_SIZE]; /* the fix; empty if none is needed */
 };
 
-enum { DOCTOR_CAUSES_MAX = 2 * VOUCH_NODES_MAX };
-
-/* These checks could not run, all for the same cause. */
-struct doctor_omission {
-	char cause[DOCTOR_TEXT_SIZE];
-	char checks[DOCTOR_TEXT_SIZE]; /* their names, with ", " between them */
-	uint32_t count;
-};
-
 struct doctor_findings {
-	uint32_t omission_count;
-	struct doctor_omission omissions[DOCTOR_CAUSES_MAX];
 	uint32_t count;
 	struct doctor_finding list[DOCTOR_FINDINGS_MAX];
 };
 
 /* The scope determines for which nodes a row's function is called. The
- * conditions apply to `vouch doctor`, which reports a check whose facts are
- * missing as not run. */
+ * conditions apply to `vouch doctor`, which skips a check whose facts are
+ * missing. */
 enum finding_scope {
 	ONCE,
 	CLUSTER,      /* Pacemaker has responded */
@@ -64,13 +53,7 @@ enum finding_scope {
 };
 
 enum finding_severity { SEVERITY_FAULT = 0, SEVERITY_WARNING, SEVERITY_NOTICE };
-enum finding_place {
-	NOT_IN_STATUS,
-	IN_FIRST_LINE,
-	IN_COMMANDS,
-	IN_TROUBLES,
-	IN_REMARKS
-};
+enum finding_place { NOT_IN_STATUS, IN_FIRST_LINE, IN_TROUBLES, IN_REMARKS };
 
 /* A function returns one of these. A truth value is one of the first two. */
 enum { NOT_FOUND = 0, FOUND = 1, UNDETERMINED = 2 };
@@ -86,12 +69,10 @@ struct finding_row {
 	enum finding_severity severity;
 
 	const char *check, *invariant;
-	int is_grouped, precedes_switchover, may_be_transient, is_outage;
-	int needs_server, prevents_start;
+	int is_grouped, precedes_switchover, may_be_transient;
 
 	enum finding_place place;
 	int order;
-	enum vouch_action action; /* what the command does, for the search */
 	const char *situation;
 	const char *says[ROW_SENTENCES];
 	const char *command;
@@ -120,7 +101,6 @@ struct detection {
 	struct vouch_node_set *about;
 	int is_omitted;
 	uint32_t said;
-	char file[VOUCH_TEXT_SIZE]; /* of setting_file() */
 
 	/* The reader sets at most one of these. */
 	struct doctor_findings *findings;
@@ -131,7 +111,7 @@ struct detection {
 #define ROW(function, ...) finding_detect function;
 #include "diagnosis/findings/finding_rows.h"
 #undef ROW
-finding_advise replay_advise, rejection_advise;
+finding_advise replay_advise;
 finding_advise wraparound_advise, module_advise, voters_advise, data_advise;
 /* Returns the kind of object that holds VACUUM back, as a metric's label. */
 const char *wraparound_cause(const struct look *snapshot);
@@ -204,8 +184,6 @@ int synchronous_standbys(const struct look *snapshot);
 int is_asynchronous(const struct look *snapshot);
 /* Returns true if the wait for a primary takes longer than it should. */
 int outage_is_overdue(const struct look *snapshot);
-/* Returns true if that server cannot start before it is re-cloned. */
-int needs_primary(const struct vouch_facts *facts, uint8_t node);
 /* Counts the standbys that receive WAL, or may receive it. */
 uint32_t connected_standbys(const struct vouch_facts *facts);
 /* Returns true if a live change of the contract is unfinished. */
@@ -215,11 +193,6 @@ int is_lowered(const struct look *snapshot);
 /* Gives the command that restarts that member's server. */
 void restart_advise(const struct look *snapshot, uint32_t member,
 		    char command[VOUCH_TEXT_SIZE]);
-/* Returns the file that sets that setting last on that member, or else
- * "postgresql.conf". The result is valid until the next call. */
-const char *setting_file(struct detection *it, uint32_t node, const char *name);
-/* Sets the fix for a member whose server has lost its socket. */
-void socket_fix(struct detection *it, uint32_t node);
 /* Returns whether the next start of a server would load the module. */
 enum vouch_answer module_is_requested(const struct look *snapshot);
 /* Returns a state of zeros if no primary has reported its module. */

@@ -10,16 +10,11 @@
 
 #define CHECK(name, proof) .check = name, .invariant = proof
 #define GROUPED .is_grouped = 1
-#define QUERIES .needs_server = 1
-#define RESTART .prevents_start = 1
 #define SWITCHOVER .precedes_switchover = 1
 #define FIRST_LINE(number, name)                                               \
 	.place = IN_FIRST_LINE, .order = number, .situation = name
 #define TROUBLE(number, name)                                                  \
 	.place = IN_TROUBLES, .order = number, .situation = name
-#define COMMAND(effect, name)                                                  \
-	.place = IN_COMMANDS, .action = VOUCH_DO_##effect, .situation = name
-#define OUTAGE .is_outage = 1
 #define TRANSIENT .may_be_transient = 1
 #define REMARK .place = IN_REMARKS
 #define WARNING .severity = SEVERITY_WARNING
@@ -120,84 +115,6 @@ static int is_in_scope(const struct detection *it, uint32_t i)
 	return 0;
 }
 
-/* Counts a check that could not run. Without a cause, nothing is missing. */
-static void omission_add(struct doctor_findings *findings, const char *check,
-			 const char *subject, const char *error)
-{
-	struct doctor_omission *one = findings->omissions;
-	char cause[DOCTOR_TEXT_SIZE];
-
-	if (!error[0])
-		return;
-	VOUCH_PRINT(cause, "%s%s%s", subject, subject[0] ? ": " : "", error);
-	while (one < findings->omissions + findings->omission_count &&
-	       one < findings->omissions + DOCTOR_CAUSES_MAX - 1 &&
-	       strcmp(one->cause, cause) != 0)
-		one++;
-	if (one == findings->omissions + findings->omission_count) {
-		findings->omission_count++;
-		memset(one, 0, sizeof(*one));
-		VOUCH_COPY(one->cause, cause);
-	}
-	if (vouch__list_has(one->checks, ", ", check))
-		return;
-	vouch__append(one->checks, sizeof(one->checks), ", ", "%s", check);
-	one->count++;
-}
-
-static const char *server_error(const struct look *snapshot, uint32_t i)
-{
-	const struct vouch_server *server = &snapshot->servers[i];
-
-	return server->unread.text[0]		    ? server->unread.text
-	       : server->condition == VOUCH_PRESENT ? ""
-	       : snapshot->version_known != VOUCH_YES
-		       ? "not queried, because this node has no usable data "
-			 "directory"
-		       : "PostgreSQL does not respond";
-}
-
-/* A check that does not apply to this cluster is not missing. */
-static void omission_find(struct detection *it, uint32_t i)
-{
-	const struct look *snapshot = it->snapshot;
-	const struct finding_row *row = it->row;
-	const enum finding_scope scope = row->scope;
-	const struct vouch_machine *machine = &snapshot->machine;
-	const char *subject = "", *error = "";
-
-	if (i >= (scope >= EACH_NODE ? snapshot->config->member_count : 1) ||
-	    scope == REFUSAL)
-		return;
-	if (snapshot->refusal.code != VOUCH_OK) {
-		error = "the state directory is unusable";
-	} else if (scope == CLUSTER || scope == RESOURCE ||
-		   (scope >= EACH_MONITOR && scope <= EACH_INSTANCE &&
-		    scope != EACH_NODE)) {
-		if (!is_alone(snapshot) && snapshot->cluster_error[0])
-			error = "Pacemaker could not be queried";
-	} else if (scope == RECORDS) {
-		error = snapshot->records_error.text;
-	} else if (scope == NEXT_START && snapshot->start.text[0]) {
-		error = "PostgreSQL would fail to restart";
-	} else if ((scope == PRIMARY || scope == EACH_SUCCESSOR) &&
-		   it->primary == snapshot->config->member_count) {
-		if (!snapshot->sites || !site_follows(snapshot->sites))
-			error = "no primary responds";
-	} else if (scope >= EACH_NODE &&
-		   (row->needs_server || scope == EACH_SUCCESSOR)) {
-		subject = snapshot->config->members[i].name;
-		error = server_error(snapshot, i);
-	} else if (row->needs_server) {
-		subject = snapshot->config->node;
-		error = machine->unread.text[0] ||
-					machine->condition == VOUCH_PRESENT
-				? machine->unread.text
-				: server_error(snapshot, snapshot->here);
-	}
-	omission_add(it->findings, row->check, subject, error);
-}
-
 /* Gives each line that the function has begun the outcome of its result. */
 static void check(struct detection *it, uint32_t node)
 {
@@ -235,7 +152,7 @@ void vouch__doctor_examine(const struct look *snapshot,
 				.primary = examined_primary(snapshot),
 				.findings = findings };
 
-	findings->count = findings->omission_count = 0;
+	findings->count = 0;
 	VOUCH_EACH (first, finding_rows, finding_row_count) {
 		if (!first->check || first->is_grouped)
 			continue;
@@ -244,27 +161,8 @@ void vouch__doctor_examine(const struct look *snapshot,
 			do {
 				if (is_in_scope(&it, i))
 					check(&it, i);
-				omission_find(&it, i);
 			} while (++it.row < rows_end && it.row->is_grouped);
 		}
-	}
-	omission_add(findings, "cib-written", "",
-		     snapshot->cib_uncompared.text);
-	omission_add(findings, "placement", "", snapshot->unsimulated.text);
-	omission_add(findings, "text-order", "", snapshot->unsorted.text);
-}
-
-void doctor_start_examine(const struct look *snapshot, uint32_t i,
-			  struct doctor_findings *findings)
-{
-	struct detection it = { .snapshot = snapshot, .findings = findings };
-
-	findings->count = 0;
-	VOUCH_EACH (row, finding_rows, finding_row_count) {
-		it.row = row;
-		if (row->prevents_start &&
-		    (row->scope == EACH_NODE || i == snapshot->here))
-			check(&it, i);
 	}
 }
 

@@ -20,11 +20,6 @@ void vouch__doctor_examine(const struct look *snapshot,
 void doctor_successor_examine(const struct look *snapshot, uint32_t primary,
 			      uint32_t i, struct doctor_findings *findings);
 
-/* Lists why the next start of member i would fail. It needs only the
- * configuration, `here`, `start`, `machine` and `drift` of the snapshot. */
-void doctor_start_examine(const struct look *snapshot, uint32_t i,
-			  struct doctor_findings *findings);
-
 /* Returns the first row of that place whose order is above `after` and which
  * `vouch status` shows, with the nodes that it is about. Otherwise NULL. */
 const struct finding_row *finding_next(const struct look *snapshot,
@@ -35,12 +30,6 @@ int finding_is_shown(const struct finding_row *row, const struct look *snapshot,
 		     struct vouch_node_set *about);
 /* Returns the first row with that function. */
 const struct finding_row *finding_row_of(finding_detect *function);
-/* Describes the snapshot for the search. An obstacle points to its row. */
-void obstacles_find(const struct look *snapshot,
-		    struct vouch_situation *situation);
-/* Returns the first move towards a primary that commits, and then towards a
- * failover. It has no obstacle if the search finds no such move. */
-struct vouch_move next_goal_move(const struct look *snapshot);
 enum advice_form { COMMAND_ONLY, WHOLE_ADVICE };
 /* Writes what `vouch status` advises for that row and node, as one line. */
 void finding_advice(const struct finding_row *row, const struct look *snapshot,

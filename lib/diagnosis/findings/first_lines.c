@@ -5,9 +5,11 @@
  */
 #include "diagnosis/findings/findings.h"
 
-#include "explain/phrase.h"
+#include "kernel/decide.h"
+#include "records/history/present_history.h"
 #include "summary/decision.h"
 #include "summary/loss_claim.h"
+#include "summary/loss_text.h"
 #include "summary/obstacle_text.h"
 
 struct filling {
@@ -17,122 +19,235 @@ struct filling {
 	uint8_t primary;
 };
 
-static void verbs_inflect(const char *template, int several,
-			  char form[VOUCH_COMMAND_SIZE])
+static const char *plural_of(const char *at, int several, size_t *length)
 {
-	static const char *const verbs[][3] = {
-		{ "@is", "is", "are" },
-		{ "@has", "has", "have" },
-		{ "@does", "does", "do" },
-		{ "@accept", "accepts", "accept" },
+	static const struct {
+		const char *word, *one, *more;
+	} words[] = {
+		{ "is", "is", "are" },
+		{ "has", "has", "have" },
+		{ "does", "does", "do" },
+		{ "accept", "accepts", "accept" },
 	};
 
-	form[0] = '\0';
-	while (*template != '\0') {
-		size_t length = 1 + strcspn(template + 1, "@");
-		const char *verb = NULL;
-
-		for (size_t i = 0; i < VOUCH_COUNT(verbs); i++)
-			if (vouch__starts_with(template, verbs[i][0])) {
-				length = strlen(verbs[i][0]);
-				verb = verbs[i][1 + several];
-			}
-		vouch__append(form, VOUCH_COMMAND_SIZE, "", "%.*s",
-			      (int)(verb ? strlen(verb) : length),
-			      verb ? verb : template);
-		template += length;
+	for (size_t i = 0; i < VOUCH_COUNT(words); i++) {
+		*length = strlen(words[i].word);
+		if (strncmp(at, words[i].word, *length) == 0)
+			return several ? words[i].more : words[i].one;
 	}
+	return NULL;
 }
 
-static const char *reason_of(const struct vouch_facts *facts, uint8_t node)
+static const char *first_of(const struct filling *filling)
 {
+	return filling->about->count > 0
+		       ? vouch__facts_name(filling->facts,
+					   filling->about->nodes[0])
+		       : "";
+}
+
+static const char *reason_of(const struct vouch_facts *facts,
+			     const struct vouch_node_set *about)
+{
+	uint8_t node = about->count > 0 ? about->nodes[0] : 0;
+
 	if (facts->evidence->nodes[node].probe.condition == VOUCH_PRESENT)
 		return facts->successors[node].why;
 	return facts->silence[node][0] ? facts->silence[node]
 				       : "the cause is unknown.";
 }
 
-/* The placeholders whose values are made from several facts. */
-struct values {
-	char all[VOUCH_NAMES_SIZE], any[VOUCH_NAMES_SIZE];
-	char since[VOUCH_NAMES_SIZE], gone[VOUCH_NAMES_SIZE];
-	char stopped[VOUCH_NAMES_SIZE], blocked[VOUCH_NAMES_SIZE];
-	char needed[VOUCH_NAMES_SIZE], connected[VOUCH_NAMES_SIZE];
-	char operation[VOUCH_NAMES_SIZE], replay[VOUCH_NAMES_SIZE];
-};
-
-static void values_make(const struct filling *filling,
-			const struct vouch_node_state *state, struct values *it)
+static const char *fix_of(const struct vouch_facts *facts,
+			  const struct vouch_node_set *about)
 {
-	const struct vouch_facts *facts = filling->facts;
-	const uint32_t needed = vouch__facts_confirmations(facts);
+	const char *command =
+		facts->fix[about->count > 0 ? about->nodes[0] : 0];
 
-	vouch__facts_names(facts, filling->about, "and", it->all);
-	vouch__facts_names(facts, filling->about, "or", it->any);
-	if (facts->gone_since[0])
-		VOUCH_PRINT(it->since, " since %s", facts->gone_since);
-	VOUCH_COPY(it->gone, it->since);
-	if (facts->gone_s > 0 && facts->gone_s < 120)
-		VOUCH_PRINT(it->gone, " for at least %" PRIu64 " s",
-			    facts->gone_s);
-	if (facts->stopped_since[0])
-		VOUCH_PRINT(it->stopped, " since %s", facts->stopped_since);
-	VOUCH_PRINT(it->blocked, "%s%s",
-		    facts->waiting_since[0] ? "have been blocked since "
-					    : "are blocked",
-		    facts->waiting_since);
-	VOUCH_PRINT(it->needed, "%u synchronous standbys", needed);
-	if (needed == 1)
-		VOUCH_COPY(it->needed, "one synchronous standby");
-	VOUCH_PRINT(it->connected, "%u", connected_standbys(facts));
-	VOUCH_PRINT(it->operation, "%s of %s", state->busy_action,
-		    state->busy_resource);
-	VOUCH_PRINT(it->replay, "%" PRIu64, facts->replay_due_mb);
+	return command[0] ? command : "vouch doctor";
 }
 
-/* finding_rows.h lists the placeholders. Returns false if the text was
- * truncated. */
+static void since_text(const char *since, char text[VOUCH_NAMES_SIZE])
+{
+	(void)snprintf(text, VOUCH_NAMES_SIZE, "%s%s",
+		       since[0] ? " since " : "", since);
+}
+
+static void gone_text(const struct vouch_facts *facts,
+		      char text[VOUCH_NAMES_SIZE])
+{
+	if (facts->gone_s > 0 && facts->gone_s < 120)
+		(void)snprintf(text, VOUCH_NAMES_SIZE, " for at least %u s",
+			       (unsigned int)facts->gone_s);
+	else
+		since_text(facts->gone_since, text);
+}
+
+static void count_text(const struct vouch_facts *facts,
+		       char text[VOUCH_NAMES_SIZE])
+{
+	uint32_t count = vouch__facts_confirmations(facts);
+
+	if (count == 1)
+		(void)snprintf(text, VOUCH_NAMES_SIZE,
+			       "one synchronous standby");
+	else
+		(void)snprintf(text, VOUCH_NAMES_SIZE,
+			       "%u synchronous standbys", count);
+}
+
+static void obstacle_text(const struct filling *filling, char letter,
+			  char text[VOUCH_NAMES_SIZE])
+{
+	const struct vouch_obstacle *obstacle =
+		&filling->facts->resource->obstacle;
+	struct vouch_obstacle_description words;
+
+	if (filling->about->count > 0) {
+		const struct vouch_node_state *state = vouch__facts_state(
+			filling->facts, filling->about->nodes[0]);
+
+		obstacle = letter == 'd' || letter == 'D' ? &state->unfenced
+							  : &state->obstacle;
+	}
+	words = vouch__obstacle_describe(obstacle, first_of(filling));
+	(void)snprintf(text, VOUCH_NAMES_SIZE, "%.*s", VOUCH_NAMES_SIZE - 1,
+		       letter == 'b' || letter == 'd' ? words.what
+						      : words.type);
+}
+
+/* Returns the value of a placeholder that needs no formatting. */
+static const char *plain_value(const struct filling *filling, char letter)
+{
+	const struct vouch_facts *facts = filling->facts;
+
+	switch (letter) {
+	case 'p':
+		return vouch__facts_name(facts, filling->primary);
+	case 'l':
+		return vouch__facts_name(facts,
+					 vouch__facts_last_primary(facts));
+	case 'L':
+		return vouch__facts_name(facts,
+					 vouch__facts_replaced_primary(facts));
+	case 'h':
+		return vouch__facts_name(facts, facts->here);
+	case 'c':
+		return vouch__facts_name(facts,
+					 facts->candidate.node != VOUCH_NO_NODE
+						 ? facts->candidate.node
+						 : facts->here);
+	case '1':
+		return first_of(filling);
+	case 'r':
+		return facts->evidence->cluster;
+	case 'R':
+		return facts->resource->role_at;
+	case 'U':
+		return facts->resource->unmanaged_at;
+	case 'a':
+		return facts->unfinished;
+	case 'x':
+		return facts->replay_left;
+	case 'X':
+		return facts->rejection;
+	case 'Y':
+		return facts->locker;
+	case 'q':
+		return reason_of(facts, filling->about);
+	case 'W':
+		return vouch__facts_state(facts, filling->about->nodes[0])
+			->reason;
+	case 'm':
+		return fix_of(facts, filling->about);
+	default:
+		return "";
+	}
+}
+
+static void value_text(const struct filling *filling, char letter,
+		       char text[VOUCH_NAMES_SIZE])
+{
+	const struct vouch_facts *facts = filling->facts;
+	const struct vouch_node_state *state =
+		vouch__resource_node(facts->resource, first_of(filling));
+
+	switch (letter) {
+	case 'n':
+	case 'o':
+		vouch__facts_names(facts, filling->about,
+				   letter == 'n' ? "and" : "or", text);
+		return;
+	case 'b':
+	case 'B':
+	case 'd':
+	case 'D':
+		obstacle_text(filling, letter, text);
+		return;
+	case 's':
+		since_text(facts->gone_since, text);
+		return;
+	case 'f':
+		gone_text(facts, text);
+		return;
+	case 't':
+		since_text(facts->stopped_since, text);
+		return;
+	case 'w':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%s%s",
+			       facts->waiting_since[0]
+				       ? "have been blocked since "
+				       : "are blocked",
+			       facts->waiting_since);
+		return;
+	case 'k':
+		count_text(facts, text);
+		return;
+	case 'K':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%u",
+			       connected_standbys(facts));
+		return;
+	case 'j':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%s of %s",
+			       state->busy_action, state->busy_resource);
+		return;
+	case 'y':
+		(void)snprintf(text, VOUCH_NAMES_SIZE, "%llu",
+			       (unsigned long long)facts->replay_due_mb);
+		return;
+	default:
+		break;
+	}
+	(void)snprintf(text, VOUCH_NAMES_SIZE, "%s",
+		       plain_value(filling, letter));
+}
+
+/* Returns false if the text was truncated. */
 static int fill(const struct filling *filling, const char *template, char *text,
 		size_t size)
 {
-	VOUCH_LOCAL(struct values, made);
-	const struct vouch_facts *facts = filling->facts;
-	const int has_node = filling->about->count > 0;
-	const uint8_t node = has_node ? filling->about->nodes[0] : 0;
-	const char *name = has_node ? vouch__facts_name(facts, node) : "";
-	const struct vouch_node_state *state =
-		vouch__resource_node(facts->resource, name);
-	const struct vouch_obstacle_description obstacle =
-		vouch__obstacle_describe(has_node ? &state->obstacle
-						  : &facts->resource->obstacle,
-					 name);
-	const struct vouch_obstacle_description unfenced =
-		vouch__obstacle_describe(&state->unfenced, name);
-	char form[VOUCH_COMMAND_SIZE];
+	char value[VOUCH_NAMES_SIZE];
+	size_t used = 0, length = 0;
 
-	values_make(filling, state, made);
-	verbs_inflect(template, filling->about->count != 1, form);
-	/* clang-format off */
-	VOUCH_FILL(form, text, size,
-		['1'] = name, ['n'] = made->all, ['o'] = made->any,
-		['p'] = vouch__facts_name(facts, filling->primary),
-		['l'] = vouch__facts_name(facts, vouch__facts_last_primary(facts)),
-		['L'] = vouch__facts_name(facts, vouch__facts_replaced_primary(facts)),
-		['h'] = vouch__facts_name(facts, facts->here),
-		['c'] = vouch__facts_name(facts, facts->candidate.node != VOUCH_NO_NODE
-						 ? facts->candidate.node : facts->here),
-		['s'] = made->since, ['f'] = made->gone, ['t'] = made->stopped,
-		['w'] = made->blocked, ['k'] = made->needed, ['K'] = made->connected,
-		['j'] = made->operation, ['y'] = made->replay, ['W'] = state->reason,
-		['b'] = obstacle.what, ['B'] = obstacle.type,
-		['d'] = unfenced.what, ['D'] = unfenced.type,
-		['r'] = facts->evidence->cluster, ['R'] = facts->resource->role_at,
-		['U'] = facts->resource->unmanaged_at, ['a'] = facts->unfinished,
-		['x'] = facts->replay_left, ['X'] = facts->rejection, ['Y'] = facts->locker,
-		['m'] = facts->fix[node][0] ? facts->fix[node] : "vouch doctor",
-		['q'] = reason_of(facts, node));
-	/* clang-format on */
-	return strlen(text) + 1 < size;
+	while (*template != '\0' && used + 1 < size) {
+		const char *part;
+
+		if (template[0] != '@') {
+			text[used++] = *template ++;
+			continue;
+		}
+		part = plural_of(template + 1, filling->about->count != 1,
+				 &length);
+		if (!part) {
+			value_text(filling, template[1], value);
+			part = value;
+			length = 1;
+		}
+		template += 1 + length;
+		while (*part != '\0' && used + 1 < size)
+			text[used++] = *part++;
+	}
+	text[used] = '\0';
+	return used + 1 < size;
 }
 
 static void command_add(const struct filling *filling,
@@ -146,8 +261,7 @@ static void command_add(const struct filling *filling,
 	if (!fill(filling, row->command, text, sizeof(text)))
 		return;
 	if (row->on)
-		(void)fill(filling, (char[]){ '@', row->on, '\0' }, on,
-			   sizeof(on));
+		value_text(filling, row->on, on);
 	vouch__summary_type(summary, on, "%s", text);
 }
 
@@ -246,46 +360,53 @@ static int cause_append(const struct filling *filling,
 	return 1;
 }
 
-/* Returns the row of that move. `about` gets its nodes, the move's node first.
- */
-static const struct finding_row *row_of(const struct look *snapshot,
-					const struct vouch_move *move,
-					struct vouch_node_set *about)
+/* An offline node may never return, so it must not hide the command that starts
+ * a server on another node. */
+static int hides_a_start(const struct filling *filling,
+			 const struct finding_row *row)
 {
-	if (!move->obstacle ||
-	    !finding_is_shown(move->obstacle, snapshot, about))
-		return NULL;
-	VOUCH_EACH (node, about->nodes, about->count)
-		if (*node == move->node) {
-			*node = about->nodes[0];
-			about->nodes[0] = move->node;
-		}
-	return move->obstacle;
+	struct vouch_node_set others;
+
+	return filling->primary == VOUCH_NO_NODE &&
+	       row->detect == detect_offline &&
+	       (finding_is_shown(finding_row_of(detect_kept_off),
+				 filling->snapshot, &others) ||
+		finding_is_shown(finding_row_of(detect_fix_is_awaited),
+				 filling->snapshot, &others) ||
+		finding_is_shown(finding_row_of(detect_down_and_blocked),
+				 filling->snapshot, &others));
 }
 
-/* The trouble of that move gets its command, or else the first trouble. */
-static void troubles_describe(struct filling filling, int wants_cause,
-			      const struct vouch_move *move,
+static void troubles_describe(struct filling *filling, int wants_cause,
 			      struct vouch_summary *summary)
 {
+	const struct vouch_node_set *before = filling->about;
 	struct vouch_node_set about;
-	const struct look *snapshot = filling.snapshot;
-	const struct finding_row *row, *first = row_of(snapshot, move, &about);
+	const struct finding_row *row;
+	static const struct finding_row start = {
+		.says = { "Start @n, if possible." },
+		.from = "rule 370: offline",
+	};
+	int after = 0, has_advice = 0;
 
-	filling.about = &about;
-	if (!first || first->place != IN_TROUBLES)
-		first = finding_next(snapshot, IN_TROUBLES, 0, &about);
-	if (!first)
-		return;
-	row_describe_from(&filling, first,
-			  wants_cause && cause_append(&filling, first,
-						      summary->sentences),
-			  summary);
-	for (int after = 0;
-	     (row = finding_next(snapshot, IN_TROUBLES, after, &about));
-	     after = row->order)
-		if (row != first)
-			also_add(&filling, row, summary);
+	filling->about = &about;
+	while ((row = finding_next(filling->snapshot, IN_TROUBLES, after,
+				   &about))) {
+		after = row->order;
+		if (!has_advice && hides_a_start(filling, row)) {
+			row_describe(filling, &start, summary);
+			continue;
+		}
+		if (has_advice)
+			also_add(filling, row, summary);
+		else if (wants_cause &&
+			 cause_append(filling, row, &summary->sentences[0]))
+			row_describe_from(filling, row, 1, summary);
+		else
+			row_describe(filling, row, summary);
+		has_advice = 1;
+	}
+	filling->about = before;
 }
 
 static const char *promise_of(const struct filling *filling)
@@ -347,7 +468,7 @@ static void forecast_describe(struct filling *filling,
 		row_describe(filling, &after_crash, summary);
 }
 
-/* Any absent node may complete a proof, also one that the plan does not name.
+/* Any absent node may complete a proof, also one that no smallest remedy names.
  * The summary may be full, so its first advice gets longer. */
 static void absent_nodes_name(const struct vouch_facts *facts, uint32_t first,
 			      struct vouch_summary *summary)
@@ -372,6 +493,161 @@ static void absent_nodes_name(const struct vouch_facts *facts, uint32_t first,
 	    VOUCH_FITS(text, "Start %s, if possible. %s", names,
 		       summary->sentences[first].text))
 		VOUCH_COPY(summary->sentences[first].text, text);
+}
+
+/* Replaces the advice, which follows "No primary" and the cause of the veto. */
+static void advice_replace(const struct filling *filling,
+			   const struct finding_row *row, size_t first,
+			   struct vouch_summary *summary)
+{
+	summary->count = 2;
+	summary->command = (struct vouch_command){ "", "" };
+	row_describe_from(filling, row, first, summary);
+	absent_nodes_name(filling->facts, 2, summary);
+}
+
+/* No `vouch accept-loss` follows the override, so the override accepts the
+ * loss. Only an offline or a reinstalled member can have had the missing
+ * records. */
+static void override_warn(const struct look *snapshot,
+			  struct vouch_loss_offer *offer)
+{
+	const struct vouch_facts *facts = &snapshot->scene;
+	struct vouch_node_set offline;
+	char names[VOUCH_NAMES_SIZE];
+
+	(void)finding_is_shown(finding_row_of(detect_offline), snapshot,
+			       &offline);
+	for (uint8_t i = 0; !offline.count && i < facts->evidence->node_count;
+	     i++)
+		if (vouch__facts_is_reinstalled(facts, i))
+			offline.nodes[offline.count++] = i;
+	if (offline.count == 0)
+		return;
+	vouch__facts_names(facts, &offline, "and", names);
+	offer->count = 1;
+	VOUCH_COPY(offer->command.node, snapshot->config->node);
+	VOUCH_COPY(offer->sentences[0].from, "rule 200 VIEW_REPLACED");
+	VOUCH_PRINT(offer->sentences[0].text,
+		    "If %.100s cannot come back, you can accept data loss: "
+		    "every commit of an unrecorded primary is then lost.",
+		    names);
+}
+
+/* A replaced CIB also vetoes `vouch accept-loss`, so its override is offered as
+ * a data loss (P6-S1). Returns the servers that are needed after it. */
+static uint64_t override_offer(const struct look *snapshot,
+			       struct vouch_loss_offer *offer)
+{
+	VOUCH_LOCAL(struct vouch_evidence, trusted);
+	VOUCH_LOCAL(struct vouch_evidence, spare);
+	VOUCH_LOCAL(struct vouch_verdict, verdict);
+	VOUCH_LOCAL(struct vouch_summary, then);
+	const struct vouch_change view = { VOUCH_CHANGE_VIEW, VOUCH_NO_NODE };
+	const char *command = strstr(snapshot->records.fix, "cibadmin ");
+	struct vouch_remedies remedies;
+	uint64_t needed;
+
+	vouch__changes_apply(snapshot->scene.candidate.evidence, &view, 1,
+			     trusted);
+	trusted->witnesses.doubted = 0;
+	vouch__remedies_find(trusted, spare, verdict, &remedies);
+	vouch__decide(trusted, verdict);
+	needed = vouch__refused_summarize(trusted, verdict, &remedies, then);
+	if (then->offer.count == 0)
+		override_warn(snapshot, &then->offer);
+	if (then->offer.count == 0 || !command ||
+	    !VOUCH_FITS(then->offer.command.text, "%s", command))
+		return needed;
+	*offer = then->offer;
+	offer->count = 2;
+	VOUCH_COPY(offer->sentences[1].from, "rule 200 VIEW_REPLACED");
+	VOUCH_PRINT(
+		offer->sentences[1].text,
+		"First give up the records that the CIB may lack. After the "
+		"next command, check vouch status again. On %s, run:",
+		offer->command.node);
+	return needed;
+}
+
+/* The evidence shows that a server is needed, but not what keeps it down. */
+static void veto_describe(struct filling filling, struct vouch_summary *summary)
+{
+	static finding_detect *const causes[] = {
+		detect_standby_mode,	  detect_standby_mode_until_reboot,
+		detect_kept_off,	  detect_barred,
+		detect_down_and_blocked,  detect_fix_is_awaited,
+		detect_starting,	  detect_started_manually,
+		detect_login_is_rejected,
+	};
+	const struct vouch_candidate *candidate = &filling.facts->candidate;
+	uint64_t needed = vouch__refused_summarize(
+		candidate->evidence, candidate->verdict, candidate->remedies,
+		summary);
+	const struct finding_row *row = finding_row_of(detect_fencing_off);
+	struct vouch_node_set found, one = { .count = 1 };
+
+	summary->has_long_first_line = 1;
+	filling.about = &one;
+	if (filling.snapshot->records.state == RECORDS_DOUBTED &&
+	    candidate->evidence->after.condition == VOUCH_CONTRADICTORY)
+		needed |= override_offer(filling.snapshot, &summary->offer);
+	if (summary->offer.count > 0 || summary->command.text[0] == '\0' ||
+	    (candidate->remedies && candidate->remedies->count == 0))
+		absent_nodes_name(filling.facts, 2, summary);
+	if (finding_is_shown(row, filling.snapshot, &found)) {
+		advice_replace(&filling, row, 1, summary);
+		return;
+	}
+	for (size_t i = 0; i < VOUCH_COUNT(causes); i++) {
+		row = finding_row_of(causes[i]);
+		(void)finding_is_shown(row, filling.snapshot, &found);
+		VOUCH_EACH (node, found.nodes, found.count) {
+			/* That server waits for a primary, not the reverse. */
+			if (!(needed >> *node & 1) ||
+			    strstr(filling.facts->silence[*node],
+				   VOUCH_DOWN_OTHER_HISTORY))
+				continue;
+			one.nodes[0] = *node;
+			advice_replace(&filling, row, 0, summary);
+			return;
+		}
+	}
+}
+
+/* An unfinished command goes on only once Pacemaker has stopped each server. */
+static void resumption_describe(struct filling filling,
+				struct vouch_summary *summary)
+{
+	static const struct finding_row unmanaged = {
+		.says = { "The switch cannot continue, because @b.",
+			  "If the maintenance is finished, run:" },
+		.command = "@B",
+		.from = "cluster: is-managed",
+	};
+	const struct vouch_facts *facts = filling.facts;
+	const struct finding_row *row = finding_row_of(detect_maintenance);
+	struct vouch_node_set about;
+	int is_any_unknown = 0;
+
+	if (!finding_is_shown(row, filling.snapshot, &about))
+		row = NULL;
+	for (uint8_t i = 0; !row && i < facts->evidence->node_count; i++) {
+		about = (struct vouch_node_set){ .count = 1, .nodes = { i } };
+		if (vouch__facts_obstacle(facts, i)->kind ==
+		    VOUCH_OBSTACLE_NODE_MAINTENANCE)
+			row = &unmanaged;
+		is_any_unknown |=
+			facts->evidence->nodes[i].online == VOUCH_UNKNOWN;
+	}
+	filling.about = &about;
+	if (row) {
+		summary->count = 1;
+		summary->command = (struct vouch_command){ "", "" };
+		row_describe(&filling, row, summary);
+	} else if (is_any_unknown) {
+		absent_nodes_name(facts, 1, summary);
+	}
 }
 
 static int is_complete(const struct finding_row *row)
@@ -400,78 +676,6 @@ static void reassurance_expire(const struct look *snapshot,
 	}
 }
 
-/* The cause of the veto follows "No primary", and the advice follows that. */
-static void veto_describe(struct filling filling,
-			  const struct vouch_situation *situation,
-			  const struct vouch_plans *plans,
-			  struct vouch_summary *summary)
-{
-	const struct vouch_candidate *candidate = &filling.facts->candidate;
-	const struct finding_row *row, *before = NULL;
-	struct vouch_node_set about;
-
-	summary->has_long_first_line = 1;
-	vouch__plans_describe(situation, candidate->verdict,
-			      candidate->remedies, plans, summary);
-	filling.about = &about;
-	VOUCH_EACH (move, plans->best.moves, plans->best.count) {
-		row = row_of(filling.snapshot, move, &about);
-		if (row && summary->count == 2) {
-			summary->move = *move;
-			row_describe_from(&filling, row,
-					  move->node == VOUCH_NO_NODE, summary);
-		} else if (row && row != before) {
-			also_add(&filling, row, summary);
-		}
-		before = row;
-	}
-	if (plans->certain.risk > VOUCH_RISK_REVERSIBLE ||
-	    summary->move.obstacle)
-		absent_nodes_name(filling.facts, 2, summary);
-}
-
-/* `row` describes the outage, unless the plan's first command has a first line
- * of its own. */
-static void outage_describe(struct filling filling,
-			    const struct finding_row *row,
-			    struct vouch_summary *summary)
-{
-	VOUCH_LOCAL(struct vouch_plans, plans);
-	const struct vouch_move *move = plans->best.moves;
-	const struct finding_row *first;
-	struct vouch_situation situation;
-	struct vouch_node_set about;
-
-	obstacles_find(filling.snapshot, &situation);
-	vouch__plans_find(&situation, plans);
-	first = row_of(filling.snapshot, move, &about);
-	if (first && first->place == IN_COMMANDS) {
-		row = first;
-		filling.about = &about;
-		summary->move = *move;
-	}
-	VOUCH_PRINT(summary->situation, "%s", row->situation);
-	row_describe(&filling, row, summary);
-	if (row->detect == detect_refused) {
-		veto_describe(filling, &situation, plans, summary);
-	} else if (!is_complete(row)) {
-		summary->move = *move;
-		troubles_describe(filling, 0, move, summary);
-	}
-	if (first && move->node != VOUCH_NO_NODE &&
-	    row->detect != detect_refused)
-		absent_nodes_name(filling.facts, 1, summary);
-	reassurance_expire(filling.snapshot, row, summary);
-	summary->expects_primary =
-		plans->certain.risk < VOUCH_RISK_LOSS &&
-		plans->certain.risk ==
-			vouch__commands[summary->move.action].risk &&
-		plans->certain.count == 1 &&
-		plans->certain.moves[0].action == summary->move.action &&
-		plans->certain.moves[0].node == summary->move.node &&
-		!vouch__move_has(&summary->move, VOUCH_MAY_FAIL_AGAIN);
-}
-
 void snapshot_first_lines(const struct look *snapshot,
 			  struct vouch_summary *summary)
 {
@@ -484,23 +688,21 @@ void snapshot_first_lines(const struct look *snapshot,
 		finding_next(snapshot, IN_FIRST_LINE, 0, &about);
 
 	memset(summary, 0, sizeof(*summary));
-	if (row->is_outage) {
-		outage_describe(filling, row, summary);
-		return;
-	}
 	VOUCH_PRINT(summary->situation, "%s", row->situation);
 	row_describe(&filling, row, summary);
 	/* A reinstalled node gets the records from the other nodes. */
 	if (row->detect == detect_not_adopted && about.count == 0)
 		absent_nodes_name(facts, 1, summary);
+	if (row->detect == detect_stopped_for_new_history)
+		resumption_describe(filling, summary);
+	if (row->detect == detect_refused)
+		veto_describe(filling, summary);
+	reassurance_expire(snapshot, row, summary);
 	if (is_complete(row))
 		return;
-	if (row->detect == detect_no_successor ||
-	    row->detect == detect_no_standby_is_connected ||
-	    row->detect == detect_commits_hang)
-		summary->move = next_goal_move(snapshot);
-	troubles_describe(filling, row->detect == detect_no_successor,
-			  &summary->move, summary);
+	if (row->detect != detect_refused)
+		troubles_describe(&filling, row->detect == detect_no_successor,
+				  summary);
 	also_add(&filling, row, summary);
 	if (summary->count == 1 && row->detect != detect_followed &&
 	    about.count > 0)

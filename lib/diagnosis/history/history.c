@@ -256,18 +256,12 @@ static void notes_gather(struct vouch_context *context,
 			 struct vouch_happenings *list)
 {
 	VOUCH_LOCAL(struct vouch_notes_told, notes);
-	struct vouch_error why = { 0 };
 
-	if (!context->cluster_ops || !context->cluster_ops->notes_observe)
-		return;
-	if (!context->cluster)
-		VOUCH_COPY(list->unread, "there is no connection to Pacemaker");
-	else if (context->cluster_ops->notes_observe(
-			 context->cluster, vouch__deadline_in(CLUSTER_MS),
-			 notes, &why) == VOUCH_OK)
+	if (context->cluster && context->cluster_ops->notes_observe &&
+	    context->cluster_ops->notes_observe(
+		    context->cluster, vouch__deadline_in(CLUSTER_MS), notes,
+		    VOUCH_IGNORED) == VOUCH_OK)
 		vouch__shared_history_read(notes, list);
-	else
-		VOUCH_PRINT(list->unread, "%.200s", why.text);
 }
 
 /* Collects the promotions that the WAL records. */
@@ -277,15 +271,11 @@ static void log_gather(struct vouch_context *context,
 	struct vouch_promoted promoted[VOUCH_GRANTS_MAX];
 	uint32_t count = VOUCH_GRANTS_MAX;
 	struct vouch_happening happening;
-	struct vouch_error why = { 0 };
 
-	if (vouch__pg_promotions_observe(context->config,
-					 vouch__deadline_in(SERVER_MS),
-					 promoted, &count, &why) != VOUCH_OK) {
-		vouch__append(list->unread, sizeof(list->unread), "; ", "%s",
-			      vouch__error_quote(&why));
+	if (vouch__pg_promotions_observe(
+		    context->config, vouch__deadline_in(SERVER_MS), promoted,
+		    &count, VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	}
 	for (uint32_t i = 0; i < count; i++) {
 		vouch__happening_begin(&happening);
 		happening.end = VOUCH_END_SUCCEEDED;

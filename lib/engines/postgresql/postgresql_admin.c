@@ -16,7 +16,6 @@ const struct vouch_engine_admin vouch__pg_admin = {
 	.server_observe = vouch__pg_server_observe,
 	.failover_slots_missing = vouch__pg_failover_slots_missing,
 	.reload_prepare = vouch__pg_reload_prepare,
-	.drift_observe = vouch__pg_drift_observe,
 	.lockout_check = vouch__pg_lockout_check,
 	.waiter_find = vouch__pg_waiter_find,
 	.delay_observe = vouch__pg_delay_observe,

@@ -107,7 +107,6 @@ struct vouch_happenings {
 	struct vouch_losses
 		*losses; /* that items point into; freed with them */
 	int failed;	 /* no memory */
-	char unread[2 * VOUCH_TEXT_SIZE]; /* the errors of missing sources */
 };
 
 void vouch__happenings_add(struct vouch_happenings *list,

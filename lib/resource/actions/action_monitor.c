@@ -328,8 +328,7 @@ void agent_monitor_finish(struct agent_run *run)
 	if (run->action == AGENT_MONITOR) {
 		if (run->result != PCMK_OCF_NOT_RUNNING)
 			agent_site_request(run->agent);
-		if (run->directory_error.code != VOUCH_OK ||
-		    run->local.rejects_agent || run->local.lacks_socket)
+		if (run->directory_error.code != VOUCH_OK)
 			agent_readiness_request(run);
 		agent_readiness_renew(run);
 	}
@@ -357,8 +356,9 @@ static int answers_others(struct agent *agent, const struct vouch_local *local)
 	if (!agent_self_probe(agent, agent->config.probe_timeout_ms, &probe,
 			      &error) ||
 	    probe.condition != VOUCH_PRESENT) {
-		agent_reason("other nodes cannot query this server: %s (P6-S1)",
-			     error.text);
+		agent_reason("other nodes cannot query this server: %s. Check "
+			     "pg_hba.conf and the password of %s. (P6-S1)",
+			     error.text, agent->config.repl_user);
 		return 0;
 	}
 	if (probe.system_id == local->system_id &&

@@ -139,6 +139,5 @@ void advice_follow(void)
 		sim_trace(SIM_NO_NODE, "* the fallback's step %d", fallback);
 		repeats = round = 0;
 	}
-	effects_check();
 	sim_count(results[fallback]);
 }

@@ -2,7 +2,6 @@
 /* Runs the program `vouch`, and answers its questions. */
 #include <stdarg.h>
 
-#include "call/turn.h"
 #include "commands/administration.h"
 #include "commands/data_loss.h"
 
@@ -20,17 +19,6 @@ int commands_have_chosen_members;
 static pid_t commands[COMMANDS_MAX];
 static const char *last_started, *last_succeeded; /* their argv[1] */
 static char lost_primary[VOUCH_NAME_SIZE];
-
-/* A simulated server has no limit of connections, and its disk has no range
- * locks. */
-SIM_REPLACE(enum vouch_error_code, vouch__turn_take)
-(struct vouch_call *call, int *turn, struct vouch_error *error)
-{
-	(void)call;
-	(void)error;
-	*turn = -1;
-	return VOUCH_OK;
-}
 
 int sim_cli_main(int argc, char **argv)
 {

@@ -117,7 +117,7 @@ static void offer_follow(const struct printed *status)
 {
 	/* Ending its standby mode has not helped. */
 	EACH_NODE (node,
-		   nodes_in(status->offer.text, VOUCH_LIST("fence n#")) &
+		   nodes_in(status->offer.text, VOUCH_LIST("first fence n#")) &
 			   nodes_in(status->advice.text,
 				    VOUCH_LIST("n# is in Pacemaker's standby "
 					       "mode")))

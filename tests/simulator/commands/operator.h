@@ -58,14 +58,4 @@ void terminal_backup_restore(int node, int lost);
 /* The terminal calls this before it accepts a data loss. */
 void advice_loss_check(int node);
 
-/* --- effects.c --- */
-
-struct vouch_summary;
-
-/* The terminal calls these for each status, and for each command. */
-void effects_predict(int node, const struct vouch_summary *summary);
-void effects_await(const char *line);
-/* Fails if a command has not had the effect that the search predicted. */
-void effects_check(void);
-
 #endif

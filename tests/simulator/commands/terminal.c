@@ -14,7 +14,6 @@ enum { COMMAND_MS = 150000 };
 static char screen[16384];
 static struct printed printed;
 static struct lost_records records; /* as `vouch doctor` prints them */
-static struct vouch_summary summary;
 static unsigned destroyed;
 
 SIM_REPLACE(void, vouch__status_write)
@@ -30,7 +29,6 @@ SIM_REPLACE(void, vouch__status_write)
 	__real_vouch__status_write(snapshot, with_proof, on_terminal, copy);
 	(void)fclose(copy);
 	records = snapshot->records;
-	summary = snapshot->summary;
 	printed.has_fallback = !!strstr(whole, "If the advice does not help");
 	(void)fputs(whole, out);
 	free(whole);
@@ -45,28 +43,20 @@ static void vouch_run(int node, const char *line)
 		(void)sim_run(100);
 }
 
-/* The further problems are to be fixed once there is a primary. An alternative
- * among them takes the place of the offer. */
+/* The further problems are to be fixed once there is a primary. */
 const struct printed *terminal_status(int node)
 {
 	struct printed_part *part = &printed.advice;
 
 	memset(&printed, 0, sizeof(printed));
 	screen[0] = '\0';
-	memset(&summary, 0, sizeof(summary));
 	vouch_run(node, "status");
-	effects_predict(node, &summary);
 	for (char *rest = screen; rest;) {
 		const char *line = strsep(&rest, "\n");
 
 		if (vouch__starts_with(line, INDENT)) {
 			line += strlen(INDENT);
 			VOUCH_PRINT(part->command, "%s", line);
-		}
-		if (vouch__starts_with(line, "Also: if that does not help")) {
-			VOUCH_PRINT(printed.offer.text, "%s", line);
-			VOUCH_PRINT(printed.offer.command, "%s",
-				    strrchr(line, ':') + strlen(": "));
 		}
 		if (!line[0])
 			part = &printed.offer;
@@ -325,7 +315,6 @@ void terminal_run(int node, const char *line)
 	if (node >= sim_node_count || !sim_node_runs(node))
 		return;
 	sim_trace(node, "the operator runs: %s", line);
-	effects_await(line);
 	if (strcmp(line, "systemctl start pacemaker") == 0) {
 		if (!sim_pacemaker_runs(node) && !(destroyed & NODE(node)))
 			event_find("pacemaker-stop")

@@ -470,7 +470,8 @@ void vouch__cib_resource_read(const xmlNode *cib, const char *resource,
 			continue;
 		node_read(cib, element, resource, node, state);
 		if (primitive) {
-			vouch__obstacle_on_node(cib, primitive, element, node);
+			vouch__obstacle_on_node(cib, primitive, element,
+						&node->obstacle);
 			node->gives_way = (uint8_t)vouch__node_gives_way(
 				cib, primitive, element);
 		}

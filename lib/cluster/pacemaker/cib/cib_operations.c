@@ -12,12 +12,7 @@
 #include "common/shape.h"
 
 /* Values that Pacemaker records; crm/common/results.h has them by name. */
-enum {
-	STATUS_PENDING = -1,
-	STATUS_DONE = 0,
-	STATUS_TIMEOUT = 2,
-	STATUS_ERROR = 4,
-};
+enum { STATUS_PENDING = -1, STATUS_DONE = 0, STATUS_ERROR = 4 };
 enum {
 	RC_OK = 0,
 	RC_UNKNOWN_ERROR = 1,
@@ -404,8 +399,7 @@ static void history_take(void *taker, const struct record *record)
 	if (is_newer(record, &history->last))
 		history->last = *record;
 	if (is_warning(record) ||
-	    result_of(proven_rc(record)) == VOUCH_RESULT_FAILED ||
-	    (record->recurs && is_failure_entry(record))) {
+	    result_of(proven_rc(record)) == VOUCH_RESULT_FAILED) {
 		if (is_newer(record, &history->failed))
 			history->failed = *record;
 	} else if (!record->recurs &&
@@ -424,30 +418,6 @@ static void busy_take(void *taker, const struct record *record)
 			 vouch__xml_text(record->element, "operation"));
 	vouch__word_copy(node->busy_resource,
 			 vouch__xml_text(record->element->parent, "id"));
-}
-
-/* These are the words of crm_mon. */
-static const char *result_text(const struct record *record)
-{
-	static const char *const texts[] = {
-		"ok",
-		"error",
-		"invalid parameter",
-		"unimplemented feature",
-		"insufficient privileges",
-		"not installed",
-		"not configured",
-		"not running",
-		"promoted",
-		"promoted (failed)",
-	};
-
-	if (record->status == STATUS_TIMEOUT)
-		return "Timed Out";
-	if (is_warning(record))
-		return "degraded";
-	return (size_t)record->rc < VOUCH_COUNT(texts) ? texts[record->rc]
-						       : "error";
 }
 
 void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
@@ -471,8 +441,6 @@ void vouch__cib_history_read(const xmlNode *node_state, const char *resource,
 	vouch__word_copy(node->action,
 			 vouch__xml_text(failed->element, "operation"));
 	node->is_warning = (uint8_t)is_warning(failed);
-	node->is_latest = !is_newer(&history.last, failed);
-	VOUCH_PRINT(node->result, "%s", result_text(failed));
 	node->when_s = failed->changed_s;
 	reason = vouch__xml_text(failed->element, "exit-reason");
 	VOUCH_PRINT(node->reason, "%s", reason ? reason : "");

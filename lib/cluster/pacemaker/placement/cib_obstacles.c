@@ -214,13 +214,19 @@ static int health_find(const xmlNode *cib, const xmlNode *primitive,
 	return 0;
 }
 
-static int fail_count_read(const xmlNode *cib, const xmlNode *primitive,
-			   const xmlNode *node)
+/* A failed start counts as infinitely many, and has its agent's reason. */
+static int failures_find(const xmlNode *cib, const xmlNode *primitive,
+			 const xmlNode *node, struct vouch_obstacle *found)
 {
+	const struct vouch_setting setting =
+		vouch__resource_setting(cib, primitive, "migration-threshold");
 	const xmlNode *pair = transient_first(cib, node);
 	char start[2 * VOUCH_NAME_SIZE];
-	int count, sum = 0;
+	int threshold, count, sum = 0;
 
+	if (setting.conditional ||
+	    !vouch__value_score(setting.text, &threshold) || threshold <= 0)
+		return 0;
 	if (!VOUCH_FITS(start, "fail-count-%s#", id_of(primitive)))
 		return 0;
 	for (; pair && sum < INFINITE; pair = vouch__xml_next(pair, "nvpair")) {
@@ -230,25 +236,8 @@ static int fail_count_read(const xmlNode *cib, const xmlNode *primitive,
 		    count > 0)
 			sum += count;
 	}
-	return sum < INFINITE ? sum : VOUCH_FAIL_COUNT_INFINITY;
-}
-
-/* A failed start counts as INFINITY, which is also the default threshold. */
-static int failures_find(const xmlNode *cib, const xmlNode *primitive,
-			 struct vouch_node_state *state)
-{
-	const struct vouch_setting setting =
-		vouch__resource_setting(cib, primitive, "migration-threshold");
-	int threshold = INFINITE;
-
-	if (setting.conditional ||
-	    (setting.text && !vouch__value_score(setting.text, &threshold)) ||
-	    threshold <= 0 || state->fail_count < threshold ||
-	    !note(&state->obstacle, VOUCH_OBSTACLE_FAILURES, NULL,
-		  id_of(primitive)))
-		return 0;
-	VOUCH_PRINT(state->obstacle.name, "%.127s", state->reason);
-	return 1;
+	return sum >= threshold && sum < INFINITE &&
+	       note(found, VOUCH_OBSTACLE_FAILURES, NULL, id_of(primitive));
 }
 
 static int runs_there(const xmlNode *cib, const xmlNode *primitive,
@@ -281,17 +270,14 @@ static int instances_find(const xmlNode *cib, const xmlNode *primitive,
 }
 
 void vouch__obstacle_on_node(const xmlNode *cib, const xmlNode *primitive,
-			     const xmlNode *node,
-			     struct vouch_node_state *state)
+			     const xmlNode *node, struct vouch_obstacle *found)
 {
 	const char *ban = ban_find(cib, primitive, node, 0);
-	struct vouch_obstacle *found = &state->obstacle;
 
-	state->fail_count = fail_count_read(cib, primitive, node);
 	if (maintenance_find(cib, node, found) ||
 	    (ban && note(found, VOUCH_OBSTACLE_BAN, ban, NULL)) ||
 	    health_find(cib, primitive, node, found) ||
-	    failures_find(cib, primitive, state) ||
+	    failures_find(cib, primitive, node, found) ||
 	    instances_find(cib, primitive, node, found))
 		return;
 	ban = ban_find(cib, primitive, node, 1);

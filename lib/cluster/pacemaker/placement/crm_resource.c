@@ -394,7 +394,7 @@ static enum vouch_error_code bar_work(const void *input, void *output,
 	VOUCH_TRY(vouch__cib_ask_once(clone_read, command->cluster, &target,
 				      deadline, error));
 	VOUCH_TRY(VOUCH_BUILD(id, error, "%s-%s-on-%s",
-			      is_own ? VOUCH_REJOIN_BAN : "cli-ban", target.id,
+			      is_own ? "vouch-rejoin" : "cli-ban", target.id,
 			      command->node));
 	if (strcmp(command->verb, "--ban") != 0) {
 		VOUCH_TRY(VOUCH_BUILD(text, error,

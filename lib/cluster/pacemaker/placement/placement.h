@@ -19,10 +19,8 @@
 void vouch__obstacle_of_resource(const xmlNode *cib, const xmlNode *primitive,
 				 struct vouch_obstacle *found);
 /* Of the resource on that node. */
-/* Sets the obstacle and the fail count of a state that has its exit reason. */
 void vouch__obstacle_on_node(const xmlNode *cib, const xmlNode *primitive,
-			     const xmlNode *node,
-			     struct vouch_node_state *state);
+			     const xmlNode *node, struct vouch_obstacle *found);
 /* The id of vouch's own ban of a blocked primary begins with this text. */
 #define VOUCH_GIVES_WAY "vouch-gives-way-"
 int vouch__node_gives_way(const xmlNode *cib, const xmlNode *primitive,

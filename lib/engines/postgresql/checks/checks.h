@@ -17,7 +17,6 @@ enum { VOUCH_LIST_SIZE = 512, VOUCH_PLACES_MAX = 16 };
 /* What the server of any member reports about itself. */
 struct vouch_server {
 	enum vouch_condition condition;
-	struct vouch_error unread;	  /* of a query that has failed */
 	char extensions[VOUCH_LIST_SIZE]; /* in use, and without files there */
 	/* The replication slots that are not the members': logical slots
 	 * that stay on this server, logical slots that survive a failover,
@@ -52,7 +51,6 @@ struct vouch_server {
 struct vouch_place {
 	char path[VOUCH_PATH_SIZE];
 	uint64_t free_mb;
-	int write_error; /* the errno of creating a file there, or 0 */
 };
 
 /* Whether this node's agent may log in to its own server, and whether the
@@ -63,9 +61,9 @@ struct vouch_entry {
 	enum vouch_answer password_ends; /* in password_days; negative if it has
 					    expired */
 	int password_days;
-	/* The error of a member that answers queries, but refuses a
+	/* The advice for a member that answers queries, but refuses a
 	 * replication connection from this node. */
-	char stream_refusal[2 * VOUCH_TEXT_SIZE];
+	char stream_refusal[VOUCH_TEXT_SIZE];
 };
 
 /* What the files have for the next start of this node's server. */
@@ -107,7 +105,6 @@ struct vouch_publications {
 /* This node's machine. */
 struct vouch_machine {
 	enum vouch_condition condition;
-	struct vouch_error unread;	  /* of a query that has failed */
 	char extensions[VOUCH_LIST_SIZE]; /* in use in any database */
 	char libraries[VOUCH_LIST_SIZE]; /* that functions need, and no file has
 					  */
@@ -125,7 +122,6 @@ struct vouch_machine {
 	char lacking[VOUCH_PATH_SIZE]; /* a tablespace's directory that is not
 					* here, or that the server may not use
 					*/
-	char stream_error[VOUCH_TEXT_SIZE]; /* the newest in the server log */
 	struct vouch_entry entry;
 	struct vouch_next_start next_start;
 	struct vouch_publications publications;
@@ -136,11 +132,6 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 			      const char *extensions,
 			      struct vouch_deadline deadline,
 			      struct vouch_server *server);
-
-/* Runs a query for a check. `unread` keeps the first error of such queries. */
-int vouch__pg_check_select(PGconn *connection, const char *sql,
-			   struct vouch_deadline deadline, PGresult **result,
-			   struct vouch_error *unread);
 
 /* Queries the database of vouch's records on this node. */
 VOUCH_MUST_CHECK enum vouch_error_code vouch__pg_publications_observe(
@@ -162,8 +153,7 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 /* What the server does not report stays unknown. */
 void vouch__pg_next_start_observe(const struct vouch_config *config,
 				  struct vouch_deadline deadline,
-				  struct vouch_next_start *next,
-				  struct vouch_error *unread);
+				  struct vouch_next_start *next);
 
 /*
  * Existing sessions continue, whatever is done to their role or to
@@ -173,8 +163,7 @@ void vouch__pg_next_start_observe(const struct vouch_config *config,
 /* Queries this node's server. What it does not report stays unknown. */
 void vouch__pg_entry_observe(const struct vouch_config *config,
 			     struct vouch_deadline deadline,
-			     struct vouch_entry *entry,
-			     struct vouch_error *unread);
+			     struct vouch_entry *entry);
 /* Connects to each other member as a standby would. */
 void vouch__pg_streams_try(const struct vouch_config *config,
 			   struct vouch_deadline deadline,

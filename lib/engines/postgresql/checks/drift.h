@@ -11,9 +11,7 @@
 struct vouch_drift {
 	struct vouch_error unread;
 	int lacks_function;
-	char pending[VOUCH_LIST_SIZE];	 /* the settings that need a restart */
-	char invalid[VOUCH_LIST_SIZE];	 /* the first error in the files */
-	char files[4 * VOUCH_LIST_SIZE]; /* lines of "<SETTING>FILE" */
+	char pending[VOUCH_LIST_SIZE]; /* the settings that need a restart */
 	/* The member that this one was compared with; empty: none. */
 	char reference[VOUCH_NAME_SIZE];
 	uint32_t setting_count, listed_count; /* of the settings that differ */

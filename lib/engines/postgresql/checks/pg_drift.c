@@ -16,12 +16,6 @@
 	VOUCH_PG_OWN_FUNCTION("configuration") ", 'EXECUTE')"
 #define HASH(text) "'#' || encode(sha256(convert_to(" text ", 'SQL_ASCII')), 'hex')"
 
-/* A finding may have to name the file of these settings. */
-#define LOCATED \
-	"^(wal_level|archive_mode|ssl|shared_buffers|huge_pages|listen_addresses|" \
-	"default_transaction_read_only|max_wal_senders|max_replication_slots|" \
-	"shared_preload_libraries|session_preload_libraries)$"
-
 /* Gives the value v one spelling: "4096" and "4MB" are the same work_mem. */
 #define NORMAL \
 	"CASE WHEN name = 'listen_addresses' AND v <> '*' THEN 'some addresses'" \
@@ -60,7 +54,7 @@ static const char offer_sql[] =
 	VOUCH_PG_WITHOUT_MODULE("reset_val") " AS reset_val,"
 	"   CASE WHEN " VOUCH_PG_LISTS_MODULE " THEN " VOUCH_PG_LIBRARIES_ARE_PENDING
 	"    ELSE pending_restart END AS pending_restart FROM pg_settings) p"
-	"  FULL JOIN (SELECT DISTINCT ON (1) lower(name) AS name, setting AS file, sourcefile"
+	"  FULL JOIN (SELECT DISTINCT ON (1) lower(name) AS name, setting AS file"
 	"   FROM pg_file_settings WHERE name <> '' ORDER BY 1, seqno DESC) f USING (name)),"
 #include "next_start_sql.h"
 	" SELECT json_build_object('settings', (SELECT json_object_agg(name,"
@@ -73,12 +67,6 @@ static const char offer_sql[] =
 	"  WHERE file IS NOT NULL OR source ~ '^(conf|comm|env)'),"
 	" 'next', (TABLE next), 'missing', (TABLE missing),"
 	" 'logins', (SELECT json_agg(l) FROM logins l),"
-	" 'files', (SELECT string_agg(format('<%s>%s', name, sourcefile), chr(10)) FROM s"
-	"  WHERE sourcefile IS NOT NULL AND name ~ '" LOCATED "'),"
-	" 'invalid', (SELECT concat_ws(': ', 'line ' || sourceline || ' of ' || sourcefile,"
-	"   name, error) FROM pg_file_settings f WHERE error !~ 'without restarting'"
-	"  AND NOT EXISTS (SELECT FROM s WHERE pending_restart AND name = lower(f.name))"
-	"  ORDER BY seqno LIMIT 1),"
 	" 'may_differ', (SELECT lower(file) FROM s WHERE name = '" VOUCH_PG_MAY_DIFFER "'),"
 	" 'pending', (SELECT string_agg(name, ', ' ORDER BY name) FROM s"
 	"  WHERE source = 'replaced' AND setting = '' AND file <> '' AND pg_is_in_recovery()"
@@ -93,7 +81,7 @@ static const char offer_sql[] =
 	" REVOKE ALL ON FUNCTION pg_vouch.configuration() FROM PUBLIC;"
 	" GRANT EXECUTE ON FUNCTION pg_vouch.configuration() TO $f$ || quote_ident($1::text)"
 	" WHERE NOT pg_is_in_recovery() AND (" IS_USABLE("$1") " AND strpos("
-	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), '''invalid''') > 0)"
+	"pg_get_functiondef(" VOUCH_PG_OWN_FUNCTION("configuration") "), 'logins') > 0)"
 	" IS NOT TRUE AND EXISTS"
 	" (SELECT FROM pg_namespace WHERE nspname = 'pg_vouch' AND nspowner = 10)";
 static const char usable_sql[] = "SELECT " IS_USABLE("current_user") " IS TRUE";
@@ -283,12 +271,6 @@ void vouch__pg_drift_observe(const struct vouch_config *config,
 		VOUCH_PRINT(
 			drift[i].pending, "%s",
 			text_or(json_object_object_get(all[i], "pending"), ""));
-		VOUCH_PRINT(
-			drift[i].invalid, "%s",
-			text_or(json_object_object_get(all[i], "invalid"), ""));
-		VOUCH_PRINT(
-			drift[i].files, "%s",
-			text_or(json_object_object_get(all[i], "files"), ""));
 		if (i == reference || !all[i] || !all[reference])
 			continue;
 		VOUCH_COPY(drift[i].reference, config->members[reference].name);

@@ -85,15 +85,6 @@ static const char failover_question[] =
 	" ON s.slot_name = lower(m[1]) WHERE s.active IS NOT TRUE"
 	")" SLOTS_OF_OTHERS;
 
-int vouch__pg_check_select(PGconn *connection, const char *sql,
-			   struct vouch_deadline deadline, PGresult **result,
-			   struct vouch_error *unread)
-{
-	return vouch__pg_select(connection, sql, deadline, result,
-				unread->text[0] ? VOUCH_IGNORED : unread) ==
-	       VOUCH_OK;
-}
-
 /* A null reads as no text. */
 static void list_read(const PGresult *result, int column,
 		      char list[VOUCH_LIST_SIZE])
@@ -108,8 +99,8 @@ static int settings_ask(PGconn *connection, struct vouch_deadline deadline,
 	VOUCH_PG_RESULT(result);
 	int known;
 
-	if (!vouch__pg_check_select(connection, question, deadline, &result,
-				    &server->unread))
+	if (vouch__pg_select(connection, question, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
 	known = vouch__pg_value_text(result, 0, 0, server->archive_mode,
 				     VOUCH_NAME_SIZE) &&
@@ -138,11 +129,11 @@ static void slots_ask(PGconn *connection, struct vouch_deadline deadline,
 {
 	VOUCH_PG_RESULT(result);
 
-	if (!vouch__pg_check_select(connection,
-				    PQserverVersion(connection) < FAILOVER_SINCE
-					    ? slots_question
-					    : failover_question,
-				    deadline, &result, &server->unread))
+	if (vouch__pg_select(connection,
+			     PQserverVersion(connection) < FAILOVER_SINCE
+				     ? slots_question
+				     : failover_question,
+			     deadline, &result, VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	list_read(result, 0, server->logical_slots);
 	list_read(result, 1, server->failover_slots);
@@ -170,8 +161,8 @@ static void inactive_slots_ask(const struct vouch_config *config,
 
 	vouch__pg_former_slots_pattern(config, former);
 	if (!VOUCH_FITS(sql, format, former) ||
-	    !vouch__pg_check_select(connection, sql, deadline, &result,
-				    &server->unread))
+	    vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	list_read(result, 0, server->inactive_slots);
 	list_read(result, 1, server->former_slots);
@@ -198,8 +189,8 @@ static void extensions_ask(PGconn *connection, const char *extensions,
 	length = snprintf(sql, sizeof(sql), extensions_question, names);
 	PQfreemem(names);
 	if (length < 0 || (size_t)length >= sizeof(sql) ||
-	    !vouch__pg_check_select(connection, sql, deadline, &result,
-				    &server->unread))
+	    vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	list_read(result, 0, server->extensions);
 }
@@ -210,17 +201,14 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 			      struct vouch_deadline deadline,
 			      struct vouch_server *server)
 {
-	struct vouch_error why = { 0 };
 	PGconn *connection;
 
 	memset(server, 0, sizeof(*server));
 	if (vouch__pg_ask_member(
 		    config, member,
 		    vouch__deadline_within(deadline, config->probe_timeout_ms),
-		    &connection, &why) != VOUCH_OK) {
-		server->unread = why;
+		    &connection, VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	}
 	if (settings_ask(connection, deadline, server)) {
 		server->condition = VOUCH_PRESENT;
 		server->lacks_database =
@@ -235,10 +223,9 @@ void vouch__pg_server_observe(const struct vouch_config *config,
 	}
 	vouch__pg_asked(config, member, connection);
 	if (vouch__pg_text_order_observe(config, member, deadline,
-					 &server->text_order, &why) == VOUCH_OK)
-		return;
-	memset(&server->text_order, 0, sizeof(server->text_order));
-	server->unread = why;
+					 &server->text_order,
+					 VOUCH_IGNORED) != VOUCH_OK)
+		memset(&server->text_order, 0, sizeof(server->text_order));
 }
 
 /* --- The next start --- */
@@ -328,21 +315,19 @@ static void settings_read(const PGresult *result, struct vouch_next_start *next)
 }
 
 static void first_ask(PGconn *connection, const char *sql,
-		      struct vouch_deadline deadline, char *text, size_t size,
-		      struct vouch_error *unread)
+		      struct vouch_deadline deadline, char *text, size_t size)
 {
 	VOUCH_PG_RESULT(result);
 
-	if (vouch__pg_check_select(connection, sql, deadline, &result,
-				   unread) &&
+	if (vouch__pg_select(connection, sql, deadline, &result,
+			     VOUCH_IGNORED) == VOUCH_OK &&
 	    PQntuples(result) > 0)
 		(void)snprintf(text, size, "%s", PQgetvalue(result, 0, 0));
 }
 
 void vouch__pg_next_start_observe(const struct vouch_config *config,
 				  struct vouch_deadline deadline,
-				  struct vouch_next_start *next,
-				  struct vouch_error *unread)
+				  struct vouch_next_start *next)
 {
 	VOUCH_PG_POOLED(connection, config, NULL);
 	VOUCH_PG_RESULT(result);
@@ -351,13 +336,13 @@ void vouch__pg_next_start_observe(const struct vouch_config *config,
 	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
 				VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	if (vouch__pg_check_select(connection, settings_question, deadline,
-				   &result, unread))
+	if (vouch__pg_select(connection, settings_question, deadline, &result,
+			     VOUCH_IGNORED) == VOUCH_OK)
 		settings_read(result, next);
 	first_ask(connection, tls_question, deadline, next->tls_file,
-		  sizeof(next->tls_file), unread);
+		  sizeof(next->tls_file));
 	first_ask(connection, rules_question, deadline, next->bad_rule,
-		  sizeof(next->bad_rule), unread);
+		  sizeof(next->bad_rule));
 }
 
 /* --- Logins --- */
@@ -388,8 +373,7 @@ static void role_read(const PGresult *result, struct vouch_entry *entry)
 
 void vouch__pg_entry_observe(const struct vouch_config *config,
 			     struct vouch_deadline deadline,
-			     struct vouch_entry *entry,
-			     struct vouch_error *unread)
+			     struct vouch_entry *entry)
 {
 	const char *const role[] = { config->repl_user };
 	char state[VOUCH_PG_STATE_SIZE];
@@ -411,8 +395,6 @@ void vouch__pg_entry_observe(const struct vouch_config *config,
 	if (vouch__pg_query(connection, role_question, role, 1, deadline,
 			    &result, NULL, &why) == VOUCH_OK)
 		role_read(result, entry);
-	else
-		*unread = why;
 }
 
 void vouch__pg_streams_try(const struct vouch_config *config,
@@ -426,13 +408,15 @@ void vouch__pg_streams_try(const struct vouch_config *config,
 					       config->probe_timeout_ms)
 		};
 		struct vouch_error why = { 0 };
+		const char *advice;
 
 		if (strcmp(member->name, config->node) == 0 ||
 		    !vouch__pg_stream_is_refused(config, member, &patience,
 						 &why))
 			continue;
-		VOUCH_PRINT(entry->stream_refusal, "%s",
-			    vouch__error_quote(&why));
+		advice = strstr(why.text, "; ");
+		VOUCH_PRINT(entry->stream_refusal, "%.200s",
+			    advice ? advice + 2 : why.text);
 		return;
 	}
 }

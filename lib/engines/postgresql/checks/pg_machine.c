@@ -13,7 +13,7 @@
 #include "engines/postgresql/checks/checks.h"
 #include "engines/postgresql/client/client.h"
 #include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/server/server.h"
+#include "engines/postgresql/server/process.h"
 #include "engines/postgresql/service/service.h"
 
 /* --- File permissions and locales --- */
@@ -67,11 +67,23 @@ static void stray_find(const struct vouch_config *config,
 static void socket_inspect(const struct vouch_config *config,
 			   struct vouch_rights *rights)
 {
+	const struct vouch_member *self =
+		vouch__config_member(config, config->node);
+	char name[32], path[VOUCH_PATH_SIZE];
+
+	if (!self || config->socket_dir[0] != '/')
+		return;
 	rights->has_no_socket_directory =
-		config->socket_dir[0] == '/' &&
 		faccessat(AT_FDCWD, config->socket_dir, W_OK | X_OK,
 			  AT_EACCESS) != 0;
-	rights->has_no_socket = vouch__pg_lacks_socket(config);
+	VOUCH_PRINT(name, ".s.PGSQL.%u", self->port);
+	/* A server that starts or stops has none either. */
+	rights->has_no_socket =
+		path_make(config->socket_dir, name, path) &&
+		access(path, F_OK) != 0 && errno == ENOENT &&
+		vouch__pg_runs(config) == VOUCH_YES &&
+		vouch__pg_status_read(config) == VOUCH_PG_STATUS_READY &&
+		access(path, F_OK) != 0;
 }
 
 /* Each row has the access that the server needs, and a name. A server log
@@ -125,13 +137,12 @@ static void row_take(const struct vouch_config *config, const char *need,
 /* The files that the server's settings name, and its databases' locales. */
 static void privileges_query(const struct vouch_config *config,
 			     PGconn *connection, struct vouch_deadline deadline,
-			     struct vouch_rights *rights,
-			     struct vouch_error *unread)
+			     struct vouch_rights *rights)
 {
 	VOUCH_PG_RESULT(result);
 
-	if (!vouch__pg_check_select(connection, question, deadline, &result,
-				    unread))
+	if (vouch__pg_select(connection, question, deadline, &result,
+			     VOUCH_IGNORED) != VOUCH_OK)
 		return;
 	for (int i = 0; i < PQntuples(result); i++)
 		row_take(config, PQgetvalue(result, i, 0),
@@ -240,19 +251,15 @@ static void database_ask(const struct vouch_config *config, const char *name,
 {
 	VOUCH_PG_CONNECTION(connection);
 	VOUCH_PG_RESULT(result);
-	struct vouch_error why = { 0 };
 
 	if (vouch__pg_connect_preferably(config, name, deadline, &connection,
-					 &why) != VOUCH_OK) {
-		machine->unread = why;
+					 VOUCH_IGNORED) != VOUCH_OK)
 		return;
-	}
-	if (vouch__pg_check_select(connection,
-				   PQserverVersion(connection) <
-						   LOCALE_PROVIDER_SINCE
-					   ? database_question_of_14
-					   : database_question,
-				   deadline, &result, &machine->unread)) {
+	if (vouch__pg_select(connection,
+			     PQserverVersion(connection) < LOCALE_PROVIDER_SINCE
+				     ? database_question_of_14
+				     : database_question,
+			     deadline, &result, VOUCH_IGNORED) == VOUCH_OK) {
 		merge(machine->extensions, PQgetvalue(result, 0, 0));
 		merge(machine->libraries, PQgetvalue(result, 0, 1));
 		if (vouch__pg_value_answer(result, 0, 2) == VOUCH_YES)
@@ -267,45 +274,31 @@ static int server_ask(const struct vouch_config *config,
 	VOUCH_PG_POOLED(connection, config, NULL);
 	VOUCH_PG_RESULT(result);
 	VOUCH_PG_RESULT(names);
-	struct vouch_error why = { 0 };
 	int answered;
 
-	if (vouch__pg_ask_local(config, deadline, &connection, NULL, &why) !=
-	    VOUCH_OK) {
-		machine->unread = why;
+	if (vouch__pg_ask_local(config, deadline, &connection, NULL,
+				VOUCH_IGNORED) != VOUCH_OK)
 		return 0;
-	}
-	answered = vouch__pg_check_select(connection, preload_question,
-					  deadline, &result, &machine->unread);
+	answered = vouch__pg_select(connection, preload_question, deadline,
+				    &result, VOUCH_IGNORED) == VOUCH_OK;
 	if (answered) {
 		merge(machine->preloaded, PQgetvalue(result, 0, 0));
 		(void)vouch__pg_value_u64(result, 0, 1, &machine->log_mb);
 	}
-	if (vouch__pg_check_select(
+	if (vouch__pg_select(
 		    connection,
 		    "SELECT datname FROM pg_database WHERE datallowconn"
-		    " AND datconnlimit <> -2 ORDER BY datname",
-		    deadline, &names, &machine->unread))
+		    " ORDER BY datname",
+		    deadline, &names, VOUCH_IGNORED) == VOUCH_OK)
 		for (int i = 0; i < PQntuples(names) && i < DATABASES_ASKED;
 		     i++)
 			database_ask(config, PQgetvalue(names, i, 0), deadline,
 				     machine);
-	privileges_query(config, connection, deadline, &machine->rights,
-			 &machine->unread);
+	privileges_query(config, connection, deadline, &machine->rights);
 	return answered;
 }
 
-/* A file system that has failed may still show as writable, so this creates a
- * file. That file has no name, and vanishes when it is closed. */
-static int write_try(const char *path)
-{
-	const VOUCH_OWNED_FD(fd) =
-		open(path, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
-
-	return fd >= 0 || errno == EOPNOTSUPP || errno == EISDIR ? 0 : errno;
-}
-
-/* Records the free space of a directory, and whether it accepts a file. */
+/* Records the free space of a directory. */
 static void place_inspect(const char *path, struct vouch_machine *machine)
 {
 	struct vouch_place *place = &machine->places[machine->place_count];
@@ -319,7 +312,6 @@ static void place_inspect(const char *path, struct vouch_machine *machine)
 	if (!VOUCH_FITS(place->path, "%s", path))
 		return;
 	place->free_mb = free_mb;
-	place->write_error = write_try(path);
 	machine->place_count++;
 }
 
@@ -350,7 +342,6 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 			       struct vouch_machine *machine)
 {
 	char log[VOUCH_PATH_SIZE + 8];
-	struct vouch_error why = { 0 };
 
 	memset(machine, 0, sizeof(*machine));
 	if (server_ask(config, deadline, machine))
@@ -364,18 +355,16 @@ void vouch__pg_machine_observe(const struct vouch_config *config,
 	 */
 	socket_inspect(config, &machine->rights);
 	stray_find(config, machine->rights.stray);
-	vouch__pg_stream_error(config, machine->stream_error);
 	tablespaces_inspect(config, primary, deadline, machine);
-	vouch__pg_next_start_observe(config, deadline, &machine->next_start,
-				     &machine->unread);
-	vouch__pg_entry_observe(config, deadline, &machine->entry,
-				&machine->unread);
-	if (machine->condition == VOUCH_PRESENT &&
-	    vouch__pg_publications_observe(
-		    config,
-		    vouch__deadline_within(deadline, config->probe_timeout_ms),
-		    &machine->publications, &why) != VOUCH_OK)
-		machine->unread = why;
+	vouch__pg_next_start_observe(config, deadline, &machine->next_start);
+	vouch__pg_entry_observe(config, deadline, &machine->entry);
+	/* Another check reports a server that does not answer. */
+	if (machine->condition == VOUCH_PRESENT)
+		(void)!vouch__pg_publications_observe(
+			config,
+			vouch__deadline_within(deadline,
+					       config->probe_timeout_ms),
+			&machine->publications, VOUCH_IGNORED);
 	if (primary)
 		vouch__pg_streams_try(config, deadline, &machine->entry);
 }

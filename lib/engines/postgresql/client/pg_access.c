@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 
 #include "common/libraries/libraries.h"
-#include "common/os/ping.h"
 #include "engines/postgresql/client/credentials.h"
 #include "engines/postgresql/server/server.h"
 
@@ -231,29 +230,26 @@ static void password_explain(const struct vouch_config *config,
 		    config->passfile, line);
 }
 
-/* Advises the line of pg_hba.conf that would let this node in. A host name there
- * needs a reverse DNS record, so the line has the address that the server saw. */
+/* Which line of pg_hba.conf would let this node in. */
 static void entry_explain(const struct vouch_config *config,
 			  const struct vouch_member *member,
 			  struct vouch_error *error)
 {
+	const struct vouch_member *self =
+		vouch__config_member(config, config->node);
 	int tls = vouch__pg_tls_verifies(config) ||
 		  strcmp(config->sslmode, "require") == 0;
-	const char *seen = strstr(error->text, " host \"");
-	char host[VOUCH_IPS_SIZE] = "";
+	const char *host = self != NULL ? self->host : "ADDRESS";
+	int is_address = strchr(host, ':') != NULL ||
+			 vouch__consists_of(host, "0123456789.");
 
-	/* If the message is in another language, the route has the address. */
-	if (!seen || sscanf(seen, " host \"%63[0-9a-fA-F.:]", host) != 1)
-		(void)vouch__addresses_add(member->address[0] ? member->address
-							      : member->host,
-					   1, host);
-	host[strcspn(host, ",")] = '\0';
-	if (host[0] == '\0')
-		return;
 	add(error, "pg_hba.conf on %s needs this line: %s %s,replication %s "
 		   "%s%s %s",
 	    member->name, tls ? "hostssl" : "host", config->database,
-	    config->repl_user, host, strchr(host, ':') != NULL ? "/128" : "/32",
+	    config->repl_user, host,
+	    !is_address		      ? "" :
+	    strchr(host, ':') != NULL ? "/128" :
+					"/32",
 	    config->sslcert[0] != '\0' && config->passfile[0] == '\0' ?
 		    "cert" :
 		    "scram-sha-256");
@@ -271,9 +267,9 @@ void vouch__pg_refusal_explain(const struct vouch_config *config,
 	if (refusal->password_missing || strcmp(refusal->state, "28P01") == 0)
 		password_explain(config, member, refusal->password_missing,
 				 error);
-	/* Errors of the role or of its certificate have the same code. */
+	/* A role that is not there, or may not log in, has the same code. */
 	else if (strcmp(refusal->state, "28000") == 0 &&
-		 strstr(error->text, "pg_hba.conf") != NULL)
+		 strstr(error->text, "FATAL:  role \"") == NULL)
 		entry_explain(config, member, error);
 	else if (vouch__pg_refuses_reads(refusal->state, error->text))
 		(void)vouch__error_set(

@@ -563,29 +563,6 @@ int vouch__pg_stream_is_refused(const struct vouch_config *config,
 	return is_refused;
 }
 
-/* The other nodes' queries hold a WAL sender only briefly, so a full server is
- * tried again. Half of the time is left for the last attempt and its query. */
-static enum vouch_error_code
-sender_await(const struct vouch_config *config,
-	     const struct vouch_member *member,
-	     const struct vouch_pg_patience *patience, PGconn **connection,
-	     struct vouch_pg_refusal *refusal, struct vouch_error *error)
-{
-	const struct vouch_pg_patience again = { patience->answered,
-						 patience->answered };
-	const struct vouch_deadline soon = vouch__deadline_within(
-		vouch__deadline_in(FULL_MS),
-		vouch__deadline_left_ms(patience->answered) / 2);
-	enum vouch_error_code code = member_connect(
-		"database", config, member, patience, connection, refusal, error);
-
-	while (code != VOUCH_OK && is_full(refusal->state) &&
-	       vouch__wait(soon, PAUSE_MS))
-		code = member_connect("database", config, member, &again,
-				      connection, refusal, error);
-	return code;
-}
-
 enum vouch_error_code
 vouch__pg_connect_patiently(const struct vouch_config *config,
 			    const struct vouch_member *member,
@@ -594,8 +571,9 @@ vouch__pg_connect_patiently(const struct vouch_config *config,
 			    struct vouch_error *error)
 {
 	struct vouch_pg_refusal refusal;
-	enum vouch_error_code code = sender_await(config, member, patience,
-						  connection, &refusal, error);
+	enum vouch_error_code code =
+		member_connect("database", config, member, patience,
+			       connection, &refusal, error);
 
 	*is_taken = !refusal.not_taken;
 	if (code == VOUCH_OK)
@@ -614,8 +592,9 @@ enum vouch_error_code vouch__pg_connect_site(const struct vouch_config *config,
 {
 	const struct vouch_pg_patience patience = { deadline, deadline };
 	struct vouch_pg_refusal refusal = { .was_accepted = 0 };
-	enum vouch_error_code code = sender_await(config, member, &patience,
-						  connection, &refusal, error);
+	enum vouch_error_code code =
+		member_connect("database", config, member, &patience,
+			       connection, &refusal, error);
 
 	*is_silent = (code == VOUCH_E_TIMEOUT || code == VOUCH_E_ENGINE) &&
 		     !refusal.was_accepted && refusal.state[0] == '\0';

@@ -168,37 +168,13 @@ static int put(const struct place *place, PGconn *connection)
 	return 1;
 }
 
-/* An inspection may wait seconds for a silent member. Meanwhile it keeps a WAL
- * sender only if all that the members need (vouch__pg_room_check()) are free.
- */
-static int may_keep(const struct vouch_config *config,
-		    const struct vouch_member *member, PGconn *connection)
-{
-	enum { COUNT_MS = 200 };
-	VOUCH_PG_RESULT(result);
-	uint32_t spare;
-
-	if (!config->is_inspection ||
-	    (!member &&
-	     !vouch__starts_with(PQoptions(connection), VOUCH_PG_IN_SENDER)))
-		return 1;
-	return vouch__pg_select(connection,
-				"SELECT current_setting('max_wal_senders')::int"
-				" - count(*) FROM pg_stat_get_wal_senders()",
-				vouch__deadline_in(COUNT_MS), &result,
-				VOUCH_IGNORED) == VOUCH_OK &&
-	       vouch__pg_value_u32(result, 0, 0, &spare) &&
-	       spare >= 2 * (config->member_count - 1);
-}
-
 void vouch__pg_asked(const struct vouch_config *config,
 		     const struct vouch_member *member, PGconn *connection)
 {
 	struct place place;
 	int is_kept = 0;
 
-	if (pool && PQtransactionStatus(connection) == PQTRANS_IDLE &&
-	    may_keep(config, member, connection)) {
+	if (pool && PQtransactionStatus(connection) == PQTRANS_IDLE) {
 		place_of(config, member, &place);
 		(void)pthread_mutex_lock(&pool->lock);
 		is_kept = put(&place, connection);

@@ -568,7 +568,6 @@ static enum vouch_error_code silence_read(const struct vouch_config *config,
 	if (processes.count > 0 && refused_with[0] != '\0' &&
 	    !vouch__starts_with(refused_with, "57P")) {
 		unasked_read(config, &processes, local);
-		local->rejects_agent = vouch__starts_with(refused_with, "28");
 		if (!is_broken(refused_with) &&
 		    !is_denied_its_files(config, refused_with))
 			code = VOUCH_E_BUSY;
@@ -576,10 +575,9 @@ static enum vouch_error_code silence_read(const struct vouch_config *config,
 			error->code = code;
 		return code;
 	}
-	if (processes.count == 0)
-		return ending_inspect(config, local, error);
-	local->lacks_socket = vouch__pg_lacks_socket(config);
-	return code; /* it runs but is silent: unknown */
+	if (processes.count > 0)
+		return code; /* it runs but is silent: unknown */
+	return ending_inspect(config, local, error);
 }
 
 static enum vouch_error_code

@@ -12,7 +12,7 @@
 #include "engines/postgresql/server/settings.h"
 #include "engines/postgresql/wal/wal.h"
 
-enum { ASK_MS = 5000, COMPLAINTS_SIZE = 8192 };
+enum { ASK_MS = 5000 };
 
 /* Keeps the last line that is a number. A warning is no number. */
 static void number_hear(void *number, const char *line)
@@ -249,27 +249,17 @@ permissions_check(const struct vouch_config *config, struct vouch_error *error)
 	return VOUCH_OK;
 }
 
-static void complaint_hear(void *text, const char *line)
-{
-	vouch__append(text, COMPLAINTS_SIZE, "\n", "%s", line);
-}
-
 /* The program reads all files, and complains as the server would. */
 static enum vouch_error_code files_check(const struct vouch_config *config,
 					 struct vouch_deadline deadline,
 					 struct vouch_error *error)
 {
 	struct vouch_error why = { 0 };
-	struct question question;
-	char complaints[COMPLAINTS_SIZE] = "";
+	uint64_t unused;
 
-	if (vouch__pg_tool_listen(
-		    config,
-		    question_make(config, vouch__pg_required[0], &question),
-		    vouch__deadline_within(deadline, ASK_MS), complaint_hear,
-		    complaints, &why) != VOUCH_E_ENGINE)
+	if (number_ask(config, vouch__pg_required[0], deadline, &unused,
+		       &why) != VOUCH_E_ENGINE)
 		return VOUCH_OK;
-	(void)vouch__pg_end_reason_find(complaints, why.text, sizeof(why.text));
 	return vouch__error_set(error, VOUCH_E_CONFIG,
 				"the PostgreSQL configuration has an "
 				"error: %s",

@@ -22,18 +22,9 @@ static const char *behind(const char *line, const char *word)
 
 static const char too_early[] = "the database system is ";
 
-/* After these errors, the previous message has the cause and the file. */
-static int is_summary(const char *fatal)
-{
-	return vouch__starts_with_any(
-		fatal, VOUCH_LIST("configuration file ", "could not load pg_",
-				  "could not load /", "could not create any "));
-}
-
 int vouch__pg_end_reason_find(char *text, char *line, size_t size)
 {
-	const char *why = NULL, *detail = NULL, *logged = NULL, *context = NULL;
-	char cause[VOUCH_TEXT_SIZE] = "";
+	const char *why = NULL, *detail = NULL;
 	char *rest = NULL;
 
 	for (char *one = strtok_r(text, "\n", &rest); one != NULL;
@@ -48,24 +39,14 @@ int vouch__pg_end_reason_find(char *text, char *line, size_t size)
 		if (fatal != NULL) {
 			why = fatal;
 			detail = NULL;
-			cause[0] = '\0';
-			if (logged && is_summary(fatal))
-				VOUCH_PRINT(cause, "%.140s%s%.100s; ", logged,
-					    context ? ", " : "",
-					    context ? context : "");
-		} else if (behind(one, "LOG:")) {
-			logged = behind(one, "LOG:");
-			context = NULL;
-		} else if (behind(one, "CONTEXT:")) {
-			context = behind(one, "CONTEXT:");
 		} else if (why != NULL && detail == NULL) {
 			detail = behind(one, "DETAIL:");
 		}
 	}
 	if (why == NULL)
 		return 0;
-	(void)snprintf(line, size, "%s%.200s%s%.200s", cause, why,
-		       detail ? ": " : "", detail ? detail : "");
+	(void)snprintf(line, size, "%.200s%s%.200s", why, detail ? ": " : "",
+		       detail ? detail : "");
 	return 1;
 }
 
@@ -206,105 +187,24 @@ int vouch__pg_crash_find(const char *text, char cause[VOUCH_TEXT_SIZE],
 	return at || detail;
 }
 
-/* Uses Debian's name for the server log if Debian's tools created the cluster,
- * so that the log file stays where it was. Otherwise uses the resource's
- * name. */
-static void name_make(const struct vouch_config *config,
-		      char (*name)[VOUCH_PATH_SIZE])
-{
-	const char *file = config->config_file;
-	char stem[VOUCH_NAME_SIZE], major[4], cluster[64];
-	int before = 0;
-
-	if (sscanf(file, "/etc/postgresql/%3[0-9]/%63[^/]/%n", major, cluster,
-		   &before) == 2 &&
-	    before > 0 && strcmp(file + before, "postgresql.conf") == 0) {
-		VOUCH_PG_JOIN3(stem, "postgresql-", major, "-");
-		VOUCH_PG_JOIN3(*name, stem, cluster, ".log");
-	} else {
-		VOUCH_PG_JOIN(*name, config->name, ".log");
-	}
-}
-
-/* Returns the path of the log that a start would use now, or of the other. */
-static void path_make(const struct vouch_config *config, int is_other,
-		      char (*path)[2 * VOUCH_PATH_SIZE])
-{
-	char name[VOUCH_PATH_SIZE];
-
-	name_make(config, &name);
-	if ((eaccess(VOUCH_PG_SYSTEM_LOGS, W_OK | X_OK) == 0) != is_other)
-		VOUCH_PG_JOIN(*path, VOUCH_PG_SYSTEM_LOGS "/", name);
-	else
-		VOUCH_PG_JOIN(*path, config->pgdata, "/" VOUCH_PG_LOG);
-}
-
-/* Opens the log only for reading, because the disk may accept no write. */
-static int newest_open(const struct vouch_config *config)
-{
-	static const char *const kinds[] = { "stderr ", "csvlog ", "jsonlog " };
-	char path[2 * VOUCH_PATH_SIZE];
-	int fd = -1;
-
-	for (size_t i = 0; fd < 0 && i < VOUCH_COUNT(kinds); i++)
-		fd = collected_open(config, kinds[i]);
-	for (int is_other = 0; fd < 0 && is_other <= 1; is_other++) {
-		path_make(config, is_other, &path);
-		fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	}
-	return fd;
-}
-
 void vouch__pg_crash_explain(const struct vouch_config *config,
 			     char cause[VOUCH_TEXT_SIZE],
 			     char statement[VOUCH_TEXT_SIZE])
 {
+	static const char *const kinds[] = { "stderr ", "csvlog ", "jsonlog " };
 	VOUCH_OWNED_TEXT(text) = malloc(CRASH_PIECE);
-	const VOUCH_OWNED_FD(fd) = newest_open(config);
+	VOUCH_OWNED_FD(fd) = -1;
 
 	cause[0] = statement[0] = '\0';
+	for (size_t i = 0; fd < 0 && i < VOUCH_COUNT(kinds); i++)
+		fd = collected_open(config, kinds[i]);
+	if (fd < 0)
+		fd = vouch__pg_log_open(VOUCH_PG_SYSTEM_LOGS, config,
+					VOUCH_IGNORED);
 	if (text) {
 		piece_read(fd, 0, text, CRASH_PIECE);
 		(void)vouch__pg_crash_find(text, cause, statement);
 	}
-}
-
-/* The errors of clients are in the same log, and a new stream ends an error. */
-void vouch__pg_stream_error_find(const char *text, char line[VOUCH_TEXT_SIZE])
-{
-	static const char *const starts[] = {
-		"could not connect to the primary server",
-		"could not start WAL streaming",
-		"could not receive data from WAL stream",
-		"could not send data to WAL stream",
-		"could not write to ",
-		"terminating walreceiver due to timeout",
-		"highest timeline ",
-		"database system identifier differs",
-		"new timeline ",
-		"could not load library ",
-	};
-	const char *newest = last_find(text, "started streaming WAL");
-
-	line[0] = '\0';
-	for (size_t i = 0; i < VOUCH_COUNT(starts); i++) {
-		const char *at = last_find(newest ? newest : text, starts[i]);
-
-		if (!at)
-			continue;
-		message_copy(at, at > text && at[-1] == '"', line);
-		newest = at;
-	}
-}
-
-void vouch__pg_stream_error(const struct vouch_config *config,
-			    char line[VOUCH_TEXT_SIZE])
-{
-	const VOUCH_OWNED_FD(fd) = newest_open(config);
-	char text[PIECE];
-
-	piece_read(fd, 0, text, PIECE);
-	vouch__pg_stream_error_find(text, line);
 }
 
 /* --- The file of the server log --- */
@@ -327,6 +227,26 @@ static int file_open(int directory, const char *name)
 	}
 	/* The numbers below are for the server's own descriptors. */
 	return fcntl(fd, F_DUPFD_CLOEXEC, 10);
+}
+
+/* Uses Debian's name for the server log if Debian's tools created the cluster,
+ * so that the log file stays where it was. Otherwise uses the resource's
+ * name. */
+static void name_make(const struct vouch_config *config,
+		      char (*name)[VOUCH_PATH_SIZE])
+{
+	const char *file = config->config_file;
+	char stem[VOUCH_NAME_SIZE], major[4], cluster[64];
+	int before = 0;
+
+	if (sscanf(file, "/etc/postgresql/%3[0-9]/%63[^/]/%n", major, cluster,
+		   &before) == 2 &&
+	    before > 0 && strcmp(file + before, "postgresql.conf") == 0) {
+		VOUCH_PG_JOIN3(stem, "postgresql-", major, "-");
+		VOUCH_PG_JOIN3(*name, stem, cluster, ".log");
+	} else {
+		VOUCH_PG_JOIN(*name, config->name, ".log");
+	}
 }
 
 static int system_open(const char *system, const struct vouch_config *config)
@@ -379,9 +299,13 @@ int vouch__pg_log_open(const char *system, const struct vouch_config *config,
 void vouch__pg_log_path(const struct vouch_config *config, char *path,
 			size_t size)
 {
-	char whole[2 * VOUCH_PATH_SIZE];
+	char name[VOUCH_PATH_SIZE], whole[2 * VOUCH_PATH_SIZE];
 
-	path_make(config, 0, &whole);
+	name_make(config, &name);
+	if (eaccess(VOUCH_PG_SYSTEM_LOGS, W_OK | X_OK) == 0)
+		VOUCH_PG_JOIN(whole, VOUCH_PG_SYSTEM_LOGS "/", name);
+	else
+		VOUCH_PG_JOIN(whole, config->pgdata, "/" VOUCH_PG_LOG);
 	/* The path is only printed. If it does not fit, it is empty. */
 	(void)!vouch__build(path, size, NULL, "%s", whole);
 }

@@ -6,9 +6,6 @@
 #include <time.h>
 
 #include "common/log_line.h"
-#include "engines/postgresql/datadir/datadir.h"
-#include "engines/postgresql/server/process.h"
-#include "engines/postgresql/server/server.h"
 #include "engines/postgresql/server/settings.h"
 
 enum { ASK_MS = 5000, VALUE_SIZE = 1024, PATH_ROOM = 2 * VOUCH_PATH_SIZE };
@@ -245,20 +242,4 @@ void vouch__pg_sockets_clear(const struct vouch_config *config,
 			    : is_torn(path))
 			(void)unlink(path);
 	}
-}
-
-/* A server that starts or stops has no socket either. */
-int vouch__pg_lacks_socket(const struct vouch_config *config)
-{
-	const struct vouch_member *self =
-		vouch__config_member(config, config->node);
-	char path[PATH_ROOM];
-
-	return self && config->socket_dir[0] == '/' &&
-	       VOUCH_FITS(path, "%s/.s.PGSQL.%u", config->socket_dir,
-			  self->port) &&
-	       access(path, F_OK) != 0 && errno == ENOENT &&
-	       vouch__pg_runs(config) == VOUCH_YES &&
-	       vouch__pg_status_read(config) == VOUCH_PG_STATUS_READY &&
-	       access(path, F_OK) != 0;
 }

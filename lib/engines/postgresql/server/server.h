@@ -193,13 +193,6 @@ int vouch__pg_end_reason_find(char *text, char *line, size_t size);
 /* After a crash, finds the process that failed and its statement at the end
  * of the server log. Each is one line of untrusted but valid UTF-8, or "". */
 VOUCH_PG_IMPLEMENTS(crash_explain) vouch__pg_crash_explain;
-/* Finds the newest message about a failure of streaming replication in that
- * text, or at the end of the server log. `line` is empty if there is none. */
-void vouch__pg_stream_error_find(const char *text, char line[VOUCH_TEXT_SIZE]);
-void vouch__pg_stream_error(const struct vouch_config *config,
-			    char line[VOUCH_TEXT_SIZE]);
-/* Returns true if the server is ready, but its socket has been deleted. */
-int vouch__pg_lacks_socket(const struct vouch_config *config);
 /* Pure. The same from a piece of a server log in any of PostgreSQL's formats.
  * Returns 0 if the piece names no failed process. */
 int vouch__pg_crash_find(const char *text, char cause[VOUCH_TEXT_SIZE],
