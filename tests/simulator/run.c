@@ -10,7 +10,7 @@ enum {
 	 * would. */
 	SCRIPT_QUIET_MS = 70000,
 	SETTLE_MS = 40000,
-	CPU_LIMIT_S = 60,
+	CPU_LIMIT_S = 20,
 };
 
 const char *dropped_sync = "";

@@ -80,7 +80,8 @@ static enum vouch_error_code response_await(const struct pg_session *session,
 		      sim_link_connects(SIM_NETWORK_DATABASE, sim_here(),
 					server->node))))
 			return VOUCH_OK;
-		(void)sim_await(pg_servers, session->deadline);
+		if (!sim_await(pg_servers, session->deadline))
+			break;
 	}
 	return session_fail(session, VOUCH_E_TIMEOUT,
 			    "the server did not respond in time", error);
